@@ -147,6 +147,7 @@ public final class RecordBatches {
   }
 
   /** The values of a row in some columns, by their names; most searches want none of most kinds. */
+  @SuppressWarnings("MixedMutabilityReturnType") // The record copies it; a view would slow that.
   private static <F, V> Map<String, V> read(
       List<F> fields,
       Function<F, String> names,

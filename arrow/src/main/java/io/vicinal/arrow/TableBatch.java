@@ -34,6 +34,7 @@ public final class TableBatch implements AutoCloseable {
   }
 
   /** Shows the rows that the stored root holds. */
+  @SuppressWarnings("ReferenceEquality") // A root's equals compares all of its values.
   public void load() {
     copies.forEach(copy -> copy((FixedSizeListVector) stored.getVector(copy.getName()), copy));
     if (root != stored) {

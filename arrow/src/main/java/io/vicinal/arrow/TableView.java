@@ -10,6 +10,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +135,7 @@ public final class TableView {
             field(
                 child, declared.nullable(), declared.comment(), children(declared.type(), child)));
       }
-      return fields;
+      return Collections.unmodifiableList(fields);
     }
     return children;
   }

@@ -5,6 +5,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorCollection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -54,6 +55,6 @@ final class FreshnessProbe {
         ages.add(TimeUnit.NANOSECONDS.toMillis(answered - schedule.due(samples[ages.size()])));
       }
     }
-    return ages;
+    return Collections.unmodifiableList(ages);
   }
 }

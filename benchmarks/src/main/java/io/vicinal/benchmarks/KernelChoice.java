@@ -12,7 +12,7 @@ public enum KernelChoice {
 
   DistanceKernels kernels() {
     DistanceKernels chosen = this == SCALAR ? Kernels.scalar() : Kernels.best();
-    if (this == SIMD && chosen == Kernels.scalar()) {
+    if (this == SIMD && chosen.equals(Kernels.scalar())) {
       throw new IllegalStateException(
           "the kernels on the Vector API do not run here; the log above says why");
     }

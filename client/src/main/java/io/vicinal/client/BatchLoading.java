@@ -32,7 +32,7 @@ final class BatchLoading {
 
   private static boolean sameRoot(VectorSchemaRoot source, BufferAllocator allocator) {
     for (FieldVector column : source.getFieldVectors()) {
-      if (column.getAllocator().getRoot() != allocator.getRoot()) {
+      if (!column.getAllocator().getRoot().equals(allocator.getRoot())) {
         return false;
       }
     }

@@ -214,7 +214,7 @@ class RepairIT {
   }
 
   /** What {@link DamagedReplica#replace} has done when its node is killed, step by step. */
-  private enum RepairStep {
+  enum RepairStep {
     COPY_BEGUN,
     COPY_COMPLETE,
     SET_ASIDE,
@@ -331,7 +331,7 @@ class RepairIT {
         .atMost(PATIENCE)
         .until(
             () -> Layouts.shards(points("b")).get(0),
-            now -> now instanceof LocalShard && now != first);
+            now -> now instanceof LocalShard && !now.equals(first));
     assertThat(cluster.node("b").status().damagedReplicas()).hasSize(1);
     assertThat(cluster.node("b").status().repairs()).isZero();
   }
@@ -425,7 +425,7 @@ class RepairIT {
   private Path file(String node, String pattern) throws IOException {
     return files(node, pattern).stream()
         .max(
-            Comparator.comparing((Path each) -> each.toString().length())
+            Comparator.comparingInt((Path each) -> each.toString().length())
                 .thenComparing(each -> each))
         .orElseThrow();
   }

@@ -184,7 +184,7 @@ final class Delivery implements AutoCloseable {
       return;
     }
     synchronized (lock) {
-      if (channel != open || closed) {
+      if (!open.equals(channel) || closed) {
         return;
       }
       waiting.remove();
@@ -262,7 +262,7 @@ final class Delivery implements AutoCloseable {
 
   private void acknowledge(Channel from, MutationBatch batch) {
     synchronized (lock) {
-      if (channel != from) {
+      if (!from.equals(channel)) {
         // It was given up: the batch is sent again, and acknowledged by another channel.
         return;
       }
@@ -280,7 +280,7 @@ final class Delivery implements AutoCloseable {
   /** Takes back, in their order, the batches that a channel did not acknowledge. */
   private void breakDown(Channel from, Throwable error) {
     synchronized (lock) {
-      if (channel != from) {
+      if (!from.equals(channel)) {
         return;
       }
       channel = null;

@@ -2,6 +2,7 @@ package io.vicinal.formats;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -50,7 +51,7 @@ final class PackedHeaders {
       headers.put(name.text(), value.text().getBytes(ISO_8859_1));
       at = value.end();
     }
-    return headers;
+    return Collections.unmodifiableMap(headers);
   }
 
   private record Item(String text, int end) {

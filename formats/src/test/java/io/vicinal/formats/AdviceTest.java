@@ -35,7 +35,7 @@ class AdviceTest {
       new CollectionSchema(IdType.STRING, List.of(VectorField.of("v", 8, Metric.DOT)), List.of());
 
   /** A message that is refused with these options, and what each remedy makes of it. */
-  private record Case(
+  record Case(
       CollectionSchema schema, Map<String, String> options, Message message, List<Mutation> after) {
     Case with(String... given) {
       return new Case(schema, Docs.options(given), message, after);

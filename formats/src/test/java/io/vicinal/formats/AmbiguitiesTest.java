@@ -38,7 +38,7 @@ class AmbiguitiesTest {
               .toList());
   private static final String IGNORE = "unknown-fields=ignore";
 
-  private record Case(String option, Message message, String id, Map<String, Object> attributes) {}
+  record Case(String option, Message message, String id, Map<String, Object> attributes) {}
 
   static Stream<Case> cases() {
     String digest = "d41d8cd98f00b204e9800998ecf8427e";

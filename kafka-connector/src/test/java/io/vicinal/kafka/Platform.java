@@ -108,7 +108,7 @@ public final class Platform implements AutoCloseable {
     return context
         .getRoot()
         .getStore(ExtensionContext.Namespace.GLOBAL)
-        .getOrComputeIfAbsent(kind, Platform::start, Platform.class);
+        .computeIfAbsent(kind, Platform::start, Platform.class);
   }
 
   private static Platform start(Kind kind) {

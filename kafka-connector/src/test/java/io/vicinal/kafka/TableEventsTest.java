@@ -1,7 +1,6 @@
 package io.vicinal.kafka;
 
 import static io.vicinal.kafka.Books.eventually;
-import static io.vicinal.kafka.Manuals.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
@@ -62,14 +61,14 @@ class TableEventsTest {
     row(books, "c", "b", "'title': 'later', 'prose': 'Drain it.'");
 
     assertThat(stop(kind, books, Map.of())).contains("offset 1", "'rename.prose' to be 'body'");
-    assertThat(values(books, "body")).containsExactly("a0=Oil it.");
+    assertThat(Manuals.values(books, "body")).containsExactly("a0=Oil it.");
 
     assertThat(stop(kind, books, Map.of("rename.prose", "body")))
         .contains("offset 2", "'truncate' to be 'apply'");
-    assertThat(values(books, "title")).containsExactly("a0=new");
+    assertThat(Manuals.values(books, "title")).containsExactly("a0=new");
 
     readUpTo(4, kind, books, Map.of("rename.prose", "body", "truncate", "apply"));
-    assertThat(values(books, "body")).containsExactly("b0=Drain it.");
+    assertThat(Manuals.values(books, "body")).containsExactly("b0=Drain it.");
   }
 
   @Test
@@ -81,7 +80,7 @@ class TableEventsTest {
     row(books, "c", "a", "'title': 'a', 'due': '2001-01-01T00:00:00Z', 'body': 'Oil it.'");
     row(books, "c", "b", "'title': 'b', 'due': '2098-01-01T00:00:00Z', 'body': 'Drain it.'");
     readUpTo(2, Kind.COMMAND, books, Map.of());
-    eventually().until(() -> values(books, "title").equals(List.of("b0=b")));
+    eventually().until(() -> Manuals.values(books, "title").equals(List.of("b0=b")));
     platform.database().updateSchema(books.name(), List.of(new SchemaChange.Rename("due", "ends")));
     row(books, "u", "b", "'title': 'b2', 'due': '2099-01-01T00:00:00Z', " + UNCHANGED);
     row(books, "u", "a", "'title': 'a2', 'due': '2099-01-01T00:00:00Z', " + UNCHANGED);
@@ -91,7 +90,7 @@ class TableEventsTest {
 
     row(books, "u", "a", "'title': 'a2', 'due': '2099-01-01T00:00:00Z', 'body': 'Oil it.'");
     readUpTo(5, Kind.COMMAND, books, Map.of("absent-records", "warn"));
-    assertThat(values(books, "title")).containsExactly("a0=a2", "b0=b2");
+    assertThat(Manuals.values(books, "title")).containsExactly("a0=a2", "b0=b2");
   }
 
   @Test

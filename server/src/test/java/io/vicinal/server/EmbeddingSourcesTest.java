@@ -608,8 +608,9 @@ class EmbeddingSourcesTest {
         {'name': '%s', 'primaryKey': ['doc', 'n'], 'partitionKey': 'doc',
          'vectors': {'v': {'metric': 'dot', %s, 'splitter': {'tokens': 16, 'overlap': 0}}},
          'attributes': {'doc': 'string', 'n': 'int64', 'body': 'string', 'title': 'string'}}
-        """;
-    assertOk(node.post("/v1/collections", definition.formatted(name, source("body"))));
+        """
+            .formatted(name, source("body"));
+    assertOk(node.post("/v1/collections", definition));
     return database.collection(name);
   }
 
@@ -618,8 +619,9 @@ class EmbeddingSourcesTest {
         """
         {'name': '%s', 'shards': 2, 'vectors': {'v': {'metric': 'dot', %s}},
          'attributes': {'title': 'string', 'year': 'int32'}}
-        """;
-    return node.post("/v1/collections", definition.formatted(name, keys));
+        """
+            .formatted(name, keys);
+    return node.post("/v1/collections", definition);
   }
 
   private static Answer tryToAdd(String name, String field, String keys) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.vicinal.spark.interop.SparkRelease;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -66,7 +67,8 @@ final class Dialect {
             .filter(each -> each.getParameterCount() == arguments.length)
             .findFirst()
             .orElseThrow();
-    return ((Dataset<?>) ReflectionSupport.invokeMethod(method, target, arguments)).toDF();
+    Object result = ReflectionSupport.invokeMethod(method, target, arguments);
+    return ((Dataset<?>) Objects.requireNonNull(result)).toDF();
   }
 
   /** Gives a session the distance that tests take for the true one. */

@@ -36,6 +36,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -274,7 +275,7 @@ final class DocumentSyncTest {
 
     put("short", paragraphs(1, "short"));
     put("null", "");
-    put("MOVED", documents.remove("moved").getString(1));
+    put("MOVED", Objects.requireNonNull(documents.remove("moved")).getString(1));
     lake.commit(frame().selectExpr(columns));
     SyncOutcome edited = sync();
     assertCoversSource("body", "from", "to", "Doc", "day", "part");
@@ -363,10 +364,12 @@ final class DocumentSyncTest {
   void keepsWhatAFailedLoadOrUpdateHasEmbedded(Target kind) throws IOException {
     target = kind;
     model = endpoint.folder(folder.resolve("small"), "'max_texts': 4").toString();
-    String rows = "SELECT string(id) AS Doc, concat('%s', id) AS body FROM range(0, 24, 1, 1)";
     session.conf().set("spark.sql.shuffle.partitions", 1);
     for (String text : List.of("Text ", "Text changed ")) {
-      lake.commit(session.sql(rows.formatted(text)));
+      String rows =
+          "SELECT string(id) AS Doc, concat('%s', id) AS body FROM range(0, 24, 1, 1)"
+              .formatted(text);
+      lake.commit(session.sql(rows));
       long before = embeddedTexts();
       endpoint.thenEmbeds().thenEmbeds().thenResponds(404, "{}", Map.of());
       assertThatThrownBy(() -> load("write-tasks", "1")).hasMessageContaining("404");
@@ -512,8 +515,9 @@ final class DocumentSyncTest {
   @Test
   void theFunctionEmbedsEqualTextsOfATaskOnce() {
     String query =
-        "SELECT vec.system.embed(concat('Text ', id %% 3), '%s') FROM range(0, 30, 1, 1)";
-    assertThat(session.sql(query.formatted(model)).collectAsList()).hasSize(30);
+        "SELECT vec.system.embed(concat('Text ', id %% 3), '%s') FROM range(0, 30, 1, 1)"
+            .formatted(model);
+    assertThat(session.sql(query).collectAsList()).hasSize(30);
     assertThat(embeddedTexts()).isEqualTo(3);
   }
 
@@ -566,9 +570,11 @@ final class DocumentSyncTest {
   void embedsTheRowsOfOnePartitionInSeveralTasks() {
     session.conf().set("spark.sql.shuffle.partitions", 1);
     session.conf().set("spark.sql.adaptive.enabled", true);
-    String rows = "SELECT string(id) AS Doc, concat('%s', id) AS body FROM range(0, 300, 1, 1)";
     for (String text : List.of("First ", "Second ")) {
-      lake.commit(session.sql(rows.formatted(text)));
+      String rows =
+          "SELECT string(id) AS Doc, concat('%s', id) AS body FROM range(0, 300, 1, 1)"
+              .formatted(text);
+      lake.commit(session.sql(rows));
       int before = endpoint.inputs().size();
 
       assertThat(sync("primary-key", "doc", "embed", "body").embedded()).isEqualTo(300);
@@ -740,9 +746,9 @@ final class DocumentSyncTest {
         """
         SELECT n.Doc, n.body LIKE '%%pump%%' FROM VALUES ('priming pumps'), ('a dog') AS q(t),
           LATERAL hybrid_search('%s', q.t, vec.embed(q.t), 1) n ORDER BY q.t
-        """;
-    assertThat(session.sql(search.formatted(name)).collectAsList())
-        .hasToString("[[pets,false], [pumps,true]]");
+        """
+            .formatted(name);
+    assertThat(session.sql(search).collectAsList()).hasToString("[[pets,false], [pumps,true]]");
     assertThat(run(Map.of()).action()).isEqualTo("none");
   }
 
@@ -873,14 +879,14 @@ final class DocumentSyncTest {
 
     source.createOrReplaceTempView(name + "_source");
     read().createOrReplaceTempView(name);
-    String faults =
+    String query =
         """
         SELECT %5$s FROM %1$s c JOIN %1$s_source s USING (%5$s) GROUP BY %5$s, s.%2$s
         HAVING max(c.`%4$s`) <> length(nvl(s.%2$s, '')) OR max(chunk) + 1 <> count(*)
           OR NOT every(c.%2$s <=> substr(s.%2$s, c.`%3$s` + 1, c.`%4$s` - c.`%3$s`))
           OR NOT every(int(embedding[1]) <=> length(c.%2$s))
-        """;
-    String query = faults.formatted(name, text, start, end, String.join(", ", key));
+        """
+            .formatted(name, text, start, end, String.join(", ", key));
     assertThat(session.sql(query).collectAsList()).isEmpty();
   }
 }

@@ -515,8 +515,10 @@ final class EmbeddingSourcesTest {
     VectorCollection table = spark.database().collection(name);
     counts.forEach((text, count) -> {
       float first = table.embed("v", List.of(new TextQuery(text))).get(0).toArray()[0];
-      String query = "SELECT id FROM vec.%s WHERE title = '%s' AND abs(v[0] - (%s)) < 1e-5";
-      assertThat(spark.sql(query.formatted(name, text, first)).count()).as(text).isEqualTo(count);
+      String query =
+          "SELECT id FROM vec.%s WHERE title = '%s' AND abs(v[0] - (%s)) < 1e-5"
+              .formatted(name, text, first);
+      assertThat(spark.sql(query).count()).as(text).isEqualTo(count);
     });
   }
 }

@@ -588,7 +588,7 @@ final class IvfJoinTest {
       assertThat(rows)
           .hasSameSizeAs(nearest)
           .doesNotHaveDuplicates()
-          .isSortedAccordingTo(Comparator.comparing(row -> row.getFloat(2)))
+          .isSortedAccordingTo(Comparator.comparingDouble(row -> row.getFloat(2)))
           .allMatch(
               row -> row.getBoolean(3) && Math.abs(row.getDouble(1) - row.getFloat(2)) < 1e-5);
       double last = nearest.get(nearest.size() - 1).getDouble(1);

@@ -240,8 +240,8 @@ final class JoinStrategiesTest {
                 "struct(q.id, t.id AS target, t.kind)")
             .collectAsList();
     return all.stream().collect(Collectors.groupingBy(row -> row.getLong(0))).values().stream()
-        .flatMap(
-            rows -> rows.stream().sorted(Comparator.comparing(row -> row.getFloat(1))).limit(K))
+        .flatMap(rows ->
+            rows.stream().sorted(Comparator.comparingDouble(row -> row.getFloat(1))).limit(K))
         .map(row -> row.getStruct(2).toString())
         .toList();
   }

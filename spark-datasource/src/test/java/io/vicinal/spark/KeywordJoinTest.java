@@ -330,7 +330,7 @@ final class KeywordJoinTest {
   }
 
   private static List<Hit> ranked(Stream<Hit> hits) {
-    return hits.sorted(Comparator.comparingDouble(Hit::score).reversed().thenComparing(Hit::id))
+    return hits.sorted(Comparator.comparingDouble(Hit::score).reversed().thenComparingLong(Hit::id))
         .toList();
   }
 

@@ -89,9 +89,10 @@ final class LateralSearchTest {
         """
         SELECT q.n, count(t.id) FROM odd_queries q
         %s JOIN LATERAL vector_search('vec.near_%s', q.v, 5000) t GROUP BY q.n
-        """;
+        """
+            .formatted(type, table);
 
-    assertThat(spark.rows(join.formatted(type, table)))
+    assertThat(spark.rows(join))
         .map(row -> row.mkString(":"))
         .containsExactlyInAnyOrder(counts.split(" "));
   }
@@ -155,7 +156,8 @@ final class LateralSearchTest {
           SELECT q.id, t.id AS target, row_number() OVER (PARTITION BY q.id ORDER BY %s) AS rank
           FROM %s q, %s t)
         WHERE rank <= %s
-        """;
-    return NearestTables.crossProduct(spark, ranked.formatted(distance, FEW, targets, k));
+        """
+            .formatted(distance, FEW, targets, k);
+    return NearestTables.crossProduct(spark, ranked);
   }
 }

@@ -204,7 +204,7 @@ public final class SparkFixture implements AutoCloseable {
       return context
           .getRoot()
           .getStore(SPACE)
-          .getOrComputeIfAbsent(SparkFixture.class, type -> new SparkFixture(), SparkFixture.class);
+          .computeIfAbsent(SparkFixture.class, type -> new SparkFixture(), SparkFixture.class);
     }
   }
 }

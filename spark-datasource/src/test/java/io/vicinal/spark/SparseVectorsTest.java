@@ -237,9 +237,10 @@ final class SparseVectorsTest {
   void namesTheRecordOfAnInvalidVector(String indices, String values, String message) {
     create();
     String insert =
-        "INSERT INTO $t VALUES (8, named_struct('indices', %s, 'values', %s), array(1f), 0)";
+        "INSERT INTO $t VALUES (8, named_struct('indices', %s, 'values', %s), array(1f), 0)"
+            .formatted(indices, values);
 
-    assertThatThrownBy(() -> sql(insert.formatted(indices, values)))
+    assertThatThrownBy(() -> sql(insert))
         .hasStackTraceContaining("record 8, column 'words': a sparse vector with " + message);
   }
 

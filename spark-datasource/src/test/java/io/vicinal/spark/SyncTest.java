@@ -308,8 +308,9 @@ final class SyncTest {
       answered.remove(1);
       assertThat(answered).allMatch(texts -> texts.size() <= 2).hasSizeLessThan(9);
       assertThat(answered.stream().flatMap(List::stream)).hasSize(9).doesNotHaveDuplicates();
-      String embedded = "SELECT id FROM vec.%s WHERE embedding = vec.embed(body, '%s')";
-      assertThat(spark.rows(embedded.formatted(name, folder))).hasSize(9);
+      String embedded =
+          "SELECT id FROM vec.%s WHERE embedding = vec.embed(body, '%s')".formatted(name, folder);
+      assertThat(spark.rows(embedded)).hasSize(9);
       assertThat(sync(Map.of("embed-model", folder))).isEqualTo("none +0 -0");
       assertThatThrownBy(this::sync).hasMessageContainingAll("model 'hosted@", "'embed-model'");
       endpoint.thenHangsUp();
@@ -335,8 +336,9 @@ final class SyncTest {
       commit("id, body", "(1, 'a cat'), (2, 'a ship')");
       sync(old);
 
-      String change = "CALL vec.system.change_model('%s', 'all-MiniLM-L6-v2', k => '1')";
-      assertThat(spark.rows(change.formatted(name)).toString())
+      String change =
+          "CALL vec.system.change_model('%s', 'all-MiniLM-L6-v2', k => '1')".formatted(name);
+      assertThat(spark.rows(change).toString())
           .startsWith("[[embedding,embedding_2,all-MiniLM-L6-v2,embedding_2,2,");
       commit("id, body", "(1, 'a cat'), (2, 'a ship'), (3, 'a pump')");
       assertThat(sync(old)).isEqualTo("update +1 -0");

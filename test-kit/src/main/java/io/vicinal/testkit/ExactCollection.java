@@ -324,7 +324,7 @@ public final class ExactCollection implements VectorCollection {
     request.check(schema());
     List<SearchResult> results = request.searches().stream().map(this::search).toList();
     Comparator<Neighbor> nearest =
-        Comparator.comparing(Neighbor::distance).thenComparing(each -> each.record().id());
+        Comparator.comparingDouble(Neighbor::distance).thenComparing(each -> each.record().id());
     List<List<Neighbor>> branches =
         results.stream().map(each -> each.neighbors().stream().sorted(nearest).toList()).toList();
     Set<RecordId> found = new TreeSet<>();

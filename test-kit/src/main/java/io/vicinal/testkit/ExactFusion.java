@@ -66,7 +66,7 @@ final class ExactFusion {
         .sorted(
             Comparator.comparingDouble(FusedGroup::score)
                 .reversed()
-                .thenComparing(group -> all.indexOf(group.neighbors().get(0))))
+                .thenComparingInt(group -> all.indexOf(group.neighbors().get(0))))
         .skip(request.offset())
         .limit(request.k())
         .toList();

@@ -64,7 +64,7 @@ public final class DocumentSplit {
                   + " %s, or one row for each chunk with '%s'")
               .formatted(new TreeSet<>(given), chunking.text(), ofChunks, added.get(0)));
     }
-    return added;
+    return Collections.unmodifiableList(added);
   }
 
   /**

@@ -21,19 +21,19 @@ public enum CollectionMode {
       // Nobody else creates collections.
     }
 
-    /** A replaced collection is served until its successor is open, since no other node differs. */
+    // A replaced collection is served until its successor is open, since no other node differs.
     @Override
     NameBinding bind(CollectionLifecycle lifecycle, String name) {
       return NameBinding.of(lifecycle, lifecycle.find(name));
     }
 
-    /** A drop ends the handles before it returns, even if it fails. */
+    // A drop ends the handles before it returns, even if it fails.
     @Override
     boolean awaitDrops(CollectionLifecycle lifecycle, Duration timeout) {
       return true;
     }
 
-    /** The entry may be in the log, and take effect when the node starts again. */
+    // The entry may be in the log, and take effect when the node starts again.
     @Override
     void afterUnknownDrop(OpenCollections collections, CatalogEntry gone, RuntimeException cause) {
       collections.suspend(
@@ -59,7 +59,7 @@ public enum CollectionMode {
       return Optional.of(self);
     }
 
-    /** Another member may have created it a moment ago. */
+    // Another member may have created it a moment ago.
     @Override
     void afterFailedLookup(CollectionLifecycle lifecycle) {
       lifecycle.catchUp();

@@ -155,7 +155,7 @@ public final class DatabaseThreads implements AutoCloseable {
   @Override
   public void close() {
     for (ExecutorService each : owned) {
-      if (each == searchers) {
+      if (each.equals(searchers)) {
         each.shutdown();
       } else {
         each.shutdownNow();

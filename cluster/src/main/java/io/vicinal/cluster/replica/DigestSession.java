@@ -12,6 +12,7 @@ import io.vicinal.core.engine.scan.RecordDigest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,7 @@ final class DigestSession implements AutoCloseable {
       isWanted = isWanted.and(wanted);
       for (long each : List.copyOf(states.keySet())) {
         if (!wanted.test(each)) {
-          states.remove(each).close();
+          Objects.requireNonNull(states.remove(each)).close();
         }
       }
     }

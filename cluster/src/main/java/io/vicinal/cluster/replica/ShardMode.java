@@ -50,7 +50,7 @@ public enum ShardMode {
 
   /** The shards of a cluster node. */
   REPLICATED {
-    /** Snapshots expire through the log, so that all replicas have the same ones. */
+    // Snapshots expire through the log, so that all replicas have the same ones.
     @Override
     EngineOptions engineOptions(EngineOptions options) {
       return options.keepingExpired();

@@ -3,6 +3,7 @@ package io.vicinal.cluster.replica;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.BackingStore;
 import io.vicinal.core.shared.SegmentReference;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ final class StoredFiles {
     try {
       if (!takesAll && !files.isEmpty()) {
         files.retainAll(store.list(reference.folder().path()));
-        return files;
+        return Collections.unmodifiableSet(files);
       }
     } catch (VicinalException e) {
       logger.info("a copy of a shard takes all files from its source: {}", e.getMessage());

@@ -84,8 +84,8 @@ public final class SimulatedGroup {
   }
 
   private static boolean goesFurther(SimulatedMember one, SimulatedMember other) {
-    return Comparator.comparing(LogPosition::term)
-            .thenComparing(LogPosition::sequenceNumber)
+    return Comparator.comparingLong(LogPosition::term)
+            .thenComparingLong(LogPosition::sequenceNumber)
             .compare(one.last(), other.last())
         > 0;
   }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,7 +177,7 @@ public final class Tokens {
         unfinishedWord(analysis, word)
             .filter(whole -> whole.term().startsWith(term))
             .ifPresent(whole -> words.put(term, whole.term())));
-    return words;
+    return Collections.unmodifiableMap(words);
   }
 
   private static boolean endsInLetter(String text) {

@@ -29,7 +29,7 @@ public final class Kernels {
    * that; once in a virtual machine. Returns early when the thread is interrupted.
    */
   public static void warmUp() {
-    if (best() != scalar() && !warm.getAndSet(true)) {
+    if (!best().equals(scalar()) && !warm.getAndSet(true)) {
       warm.set(KernelWarmUp.run(best()));
     }
   }

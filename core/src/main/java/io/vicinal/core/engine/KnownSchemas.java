@@ -8,6 +8,7 @@ import io.vicinal.arrow.WriteMapping;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public final class KnownSchemas {
     history = latest;
     for (int id : List.copyOf(awaited.keySet())) {
       if (latest.has(id)) {
-        awaited.remove(id).complete(null);
+        Objects.requireNonNull(awaited.remove(id)).complete(null);
       }
     }
   }

@@ -40,6 +40,7 @@ final class FilteredCells {
   }
 
   /** The matching codes of a cell; null if it has too many, or was not examined. */
+  @SuppressWarnings("ReferenceEquality") // WHOLE is a marker, whatever it contains.
   long @Nullable [] codes(int cell) {
     long[] codes = cells.get(cell);
     return codes == WHOLE ? null : codes;

@@ -87,7 +87,7 @@ final class ListTraining {
         groups.add(new Group(centroids[group], centroids(members, share)));
       }
     }
-    return groups;
+    return Collections.unmodifiableList(groups);
   }
 
   /** One ordinal of each stretch of the column, at a random place in it: rows may have a period. */

@@ -1,6 +1,7 @@
 package io.vicinal.core.memory;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -83,7 +84,7 @@ public final class PreemptibleMerges {
       return List.of();
     }
     chosen.forEach(each -> each.isPreempted = true);
-    return chosen;
+    return Collections.unmodifiableList(chosen);
   }
 
   /** Holds the memory of one merge, which must end soon after it is preempted. */

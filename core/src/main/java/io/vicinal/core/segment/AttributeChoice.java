@@ -8,6 +8,7 @@ import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.rows.RowGroup;
 import io.vicinal.core.rows.Rows;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ final class AttributeChoice {
         chosen.add(candidate.field());
       }
     }
-    return chosen;
+    return Collections.unmodifiableList(chosen);
   }
 
   /** A key column never is: the chunks of a document are found by it, even if it is a long URL. */

@@ -210,7 +210,7 @@ final class FieldIndex implements Resident {
     VectorIndex present = current;
     VectorIndex idle = mapped;
     return (present == null ? 0 : present.memory().total())
-        + (idle == null || idle == present ? 0 : idle.memory().total())
+        + (idle == null || idle.equals(present) ? 0 : idle.memory().total())
         + ordinalBytes();
   }
 

@@ -363,7 +363,7 @@ class EmbeddedCheckTest {
     List<Path> manifests =
         files().stream()
             .filter(file -> file.getFileName().toString().startsWith("manifest-"))
-            .sorted(Comparator.comparing(file -> Long.parseLong(digits(file))))
+            .sorted(Comparator.comparingLong(file -> Long.parseLong(digits(file))))
             .toList();
     for (Path manifest : manifests.subList(0, manifests.size() - 1)) {
       Files.delete(manifest);

@@ -168,7 +168,7 @@ record SchemaChanges(
     ChangeJournal.Entry.of(change, collection.schemaId())
         .filter(entry -> collection.knownUuid().isPresent())
         .ifPresent(entry -> changes.add(journal.with(entry).stored()));
-    return changes;
+    return Collections.unmodifiableList(changes);
   }
 
   /** Refuses an event unless the collection has had it at this point of its history. */

@@ -27,7 +27,9 @@ public final class Removals implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
 
+  @SuppressWarnings("serial") // Set.copyOf gives a serializable one.
   private final Set<RowKind> versioned;
+
   private transient boolean warned;
 
   /** The delete of the last row, if that was a {@code -U} with a version. */

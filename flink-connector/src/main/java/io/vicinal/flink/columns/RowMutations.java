@@ -50,7 +50,10 @@ public final class RowMutations
 
   private final TableColumns table;
   private final WriteMode mode;
+
+  @SuppressWarnings("serial") // Set.copyOf gives a serializable one.
   private final Set<String> unlisted;
+
   private final Removals removals;
   private transient @Nullable Binding binding;
 

@@ -78,6 +78,7 @@ final class RowUpserts implements DirectConverter<RowData> {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // A root's equals compares all of its values.
   private Columns columnsOf(VectorSchemaRoot batch) {
     if (columns == null || columns.batch() != batch) {
       columns =

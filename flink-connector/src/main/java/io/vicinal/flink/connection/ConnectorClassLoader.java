@@ -15,7 +15,7 @@ public final class ConnectorClassLoader {
   static {
     // The flight recorder never forgets a listener, nor the class loaders of those who added it.
     System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
-    if (get() != ClassLoader.getSystemClassLoader()) {
+    if (!ClassLoader.getSystemClassLoader().equals(get())) {
       // Flink's cache of generated code holds a SQL job's class loader until metaspace is full.
       // A pool would keep its direct memory for that long, and its finalizers would then keep the
       // classes through the one collection that precedes an OutOfMemoryError.

@@ -12,6 +12,7 @@ import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.arrow.SourceColumns;
 import io.vicinal.client.RemoteCollection;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -148,7 +149,7 @@ public final class SourceEmbedder implements AutoCloseable {
       }
       steps.add(() -> columns.fill(result.vectors()));
     }
-    return steps;
+    return Collections.unmodifiableList(steps);
   }
 
   private void discardVectors(SourceColumns columns) {

@@ -21,6 +21,7 @@ import io.vicinal.flink.search.SearchConfig.InvalidQueries;
 import io.vicinal.protocol.NearestQuery;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -198,7 +199,7 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
         int half = queries.size() / 2;
         List<List<Neighbor>> found = new ArrayList<>(match(search, queries.subList(0, half)));
         found.addAll(match(search, queries.subList(half, queries.size())));
-        return found;
+        return Collections.unmodifiableList(found);
       }
       // Throws if the fault is not the text's, so that no row would find anything.
       List<List<Neighbor>> unused =

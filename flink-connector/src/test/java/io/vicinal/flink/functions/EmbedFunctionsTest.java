@@ -170,8 +170,10 @@ final class EmbedFunctionsTest {
         """);
 
     try (MockEndpoint endpoint = MockEndpoint.start().jitters()) {
-      String insert = "INSERT INTO keyed SELECT f0, embed(f1, '%s') FROM texts";
-      sql.executeSql(insert.formatted(endpoint.folder(folder))).await();
+      String insert =
+          "INSERT INTO keyed SELECT f0, embed(f1, '%s') FROM texts"
+              .formatted(endpoint.folder(folder));
+      sql.executeSql(insert).await();
     }
 
     assertThat(node.records("keyed")).containsOnlyKeys("2");
@@ -278,9 +280,10 @@ final class EmbedFunctionsTest {
         SELECT embed(body, 'prompted', 'v', '%1$s'), EMBED_QUERY(body, 'prompted', 'v', '%1$s'),
           embed_query_async(body, '%1$s'), embed(body, 'stored', 'v', '%1$s'), embed(body, '%1$s')
         FROM (VALUES ('A man is eating food.'), (' ')) AS texts(body)\
-        """;
+        """
+            .formatted(folder);
 
-    Row row = select(sql, query.formatted(folder)).get(0);
+    Row row = select(sql, query).get(0);
 
     float[] first = new float[row.getArity()];
     for (int i = 0; i < first.length; i++) {

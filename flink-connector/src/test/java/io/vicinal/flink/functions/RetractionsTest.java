@@ -171,8 +171,10 @@ final class RetractionsTest {
     String flagged =
         "SELECT *, IF(%s, 1, 0) AS near FROM (%s) e".formatted(near, embedded("embed", "keyed"));
     assertRefused(join.formatted(flagged, "e.near = 1"), "filter or join by");
-    String exploded = "SELECT id, ARRAY[x, x, x] FROM (%s), UNNEST(v) AS components (x)";
-    assertRefused(exploded.formatted(embedded("embed", "keyed")), "UNNEST");
+    String exploded =
+        "SELECT id, ARRAY[x, x, x] FROM (%s), UNNEST(v) AS components (x)"
+            .formatted(embedded("embed", "keyed"));
+    assertRefused(exploded, "UNNEST");
     sql.getConfig().set("table.optimizer.multi-join.enabled", "true");
     assertRefused(join.formatted(embedded("embed", "keyed"), near), "filter or join by");
   }
@@ -227,18 +229,18 @@ final class RetractionsTest {
   void searchesWithTheVectorsOfQuestionsThatOnlyInsert() throws Exception {
     assumeTrue(FlinkRelease.running().isAtLeast(2, 2), "VECTOR_SEARCH");
     write("VALUES (7, ARRAY[1, 1, 97])");
-    String search =
+    String query =
         """
         SELECT question, id FROM (
           SELECT id AS question, %s(body, '%s') AS asked FROM %s
         ) q, LATERAL TABLE(VECTOR_SEARCH(TABLE %s, DESCRIPTOR(v), q.asked, 1))\
-        """;
-    String query = search.formatted("embed_query_async", folder, INSERTS, table);
+        """
+            .formatted("embed_query_async", folder, INSERTS, table);
 
     assertThat(select(sql, query)).containsExactlyInAnyOrder(Row.of(1, 7), Row.of(2, 7));
-    String counts = "SELECT id, ARRAY[CAST(COUNT(*) AS FLOAT), 1, 1] FROM (%s) GROUP BY id";
-    assertThat(sql.explainSql("INSERT INTO " + table + " " + counts.formatted(query)))
-        .contains("GroupAggregate");
+    String counts =
+        "SELECT id, ARRAY[CAST(COUNT(*) AS FLOAT), 1, 1] FROM (%s) GROUP BY id".formatted(query);
+    assertThat(sql.explainSql("INSERT INTO " + table + " " + counts)).contains("GroupAggregate");
   }
 
   @Test
@@ -275,9 +277,10 @@ final class RetractionsTest {
         SELECT id, ARRAY[CAST(COUNT(*) AS FLOAT), 1, 1]
         FROM (SELECT id, t, embed_async(body, '%s') AS v FROM timed) WHERE v[1] < 2
         GROUP BY id, TUMBLE(t, INTERVAL '1' SECOND)\
-        """;
+        """
+            .formatted(folder);
 
-    assertRefused(query.formatted(folder), "filter or join by");
+    assertRefused(query, "filter or join by");
   }
 
   @Test
@@ -293,9 +296,10 @@ final class RetractionsTest {
   @Tag("slow") // followsAChangelogOfTheSinksKeyThroughAnEndpoint also deletes by key.
   void deletesByKeyThroughAFilterOfTheSameSelect() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
-    String query = "SELECT id, embed_async(body, '%s') FROM keyed WHERE id * 0.5 < 9";
+    String query =
+        "SELECT id, embed_async(body, '%s') FROM keyed WHERE id * 0.5 < 9".formatted(folder);
 
-    assertThat(write(query.formatted(folder))).containsOnly("2");
+    assertThat(write(query)).containsOnly("2");
   }
 
   @Test
@@ -312,9 +316,11 @@ final class RetractionsTest {
   void deletesByKeyAfterAJoinOfKeys() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     sql.getConfig().set(CHECK_CONDITIONS, "false");
-    String query = "SELECT e.id, v FROM (%s) e JOIN keyed ON e.id = keyed.id AND e.body <> ''";
+    String query =
+        "SELECT e.id, v FROM (%s) e JOIN keyed ON e.id = keyed.id AND e.body <> ''"
+            .formatted(embedded("embed", "keyed"));
 
-    assertThat(write(query.formatted(embedded("embed", "keyed")))).containsOnly("2");
+    assertThat(write(query)).containsOnly("2");
   }
 
   @Test
@@ -323,9 +329,10 @@ final class RetractionsTest {
         """
         SELECT id, embed_async(body, '%1$s') FROM %2$s
         UNION ALL SELECT id + 2, embed(body, IF(id > 0, '%1$s', body)) FROM %2$s\
-        """;
+        """
+            .formatted(folder, INSERTS);
 
-    assertThat(write(query.formatted(folder, INSERTS))).containsOnly("1", "2", "3", "4");
+    assertThat(write(query)).containsOnly("1", "2", "3", "4");
   }
 
   @Test

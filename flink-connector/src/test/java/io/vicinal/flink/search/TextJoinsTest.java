@@ -242,8 +242,10 @@ final class TextJoinsTest {
         "{'uri': '%s', 'collection': 'articles', 'columns': 'id STRING', %s, %s}"
             .formatted(node.uri(), "'rerank-model': 'lengths'", keys)
             .replace('\'', '"');
-    String join = "SELECT q.n, a.id, a.score FROM q, LATERAL TABLE(search_now('%s', %s)) AS a";
-    return rows(join.formatted(map, arguments)).stream()
+    String join =
+        "SELECT q.n, a.id, a.score FROM q, LATERAL TABLE(search_now('%s', %s)) AS a"
+            .formatted(map, arguments);
+    return rows(join).stream()
         .map(row -> row.getField(0) + " " + row.getField(1) + " " + row.getField(2))
         .sorted()
         .toList();
@@ -325,8 +327,9 @@ final class TextJoinsTest {
   /** The map in JSON, with further keys in single quotes. */
   private static String map(String keys) {
     String json =
-        "{'uri': '%s', 'collection': 'articles', 'columns': 'id STRING', 'text-field': 'body' %s}";
-    return "'" + json.formatted(node.uri(), keys).replace('\'', '"') + "'";
+        "{'uri': '%s', 'collection': 'articles', 'columns': 'id STRING', 'text-field': 'body' %s}"
+            .formatted(node.uri(), keys);
+    return "'" + json.replace('\'', '"') + "'";
   }
 
   private List<Row> rows(String query) {

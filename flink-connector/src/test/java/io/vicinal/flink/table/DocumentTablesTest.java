@@ -266,9 +266,9 @@ final class DocumentTablesTest {
             "ROW<title STRING>", "column 'title', which each chunk in 'parts' has too")
         .forEach((element, error) -> {
           declare("vectors", columns.formatted(element), option);
-          String none = "INSERT INTO target VALUES (CAST(NULL AS ARRAY<%s>), 't', 'a')";
-          assertThatThrownBy(() -> sql.explainSql(none.formatted(element)))
-              .hasStackTraceContaining(error);
+          String none =
+              "INSERT INTO target VALUES (CAST(NULL AS ARRAY<%s>), 't', 'a')".formatted(element);
+          assertThatThrownBy(() -> sql.explainSql(none)).hasStackTraceContaining(error);
         });
     assertThatThrownBy(() -> sql.explainSql("INSERT INTO vectors$documents VALUES ('a', '', '')"))
         .hasStackTraceContaining("expected the table option 'chunking.text'");

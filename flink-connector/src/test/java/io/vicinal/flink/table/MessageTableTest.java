@@ -133,9 +133,10 @@ final class MessageTableTest {
   void handsEveryFormatOptionOn() {
     for (String option : MessageFormat.optionNames()) {
       String key = option.equals("format") ? option : "format." + option;
-      String hinted = "INSERT INTO books /*+ OPTIONS('%s' = ' ') */ SELECT * FROM messages";
+      String hinted =
+          "INSERT INTO books /*+ OPTIONS('%s' = ' ') */ SELECT * FROM messages".formatted(key);
 
-      assertThatThrownBy(() -> sql.explainSql(hinted.formatted(key)))
+      assertThatThrownBy(() -> sql.explainSql(hinted))
           .hasStackTraceContaining("option '" + option + "' is empty");
     }
   }

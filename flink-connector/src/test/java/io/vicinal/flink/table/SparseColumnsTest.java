@@ -176,11 +176,12 @@ final class SparseColumnsTest {
   void invalidSparseVectorsBecomeDeadLetters(@TempDir Path letters) throws Exception {
     sql.executeSql(CREATE.formatted("checked", SPARSE, ""));
     String hint =
-        "/*+ OPTIONS('sink.invalid-records' = 'dead-letter', 'sink.dead-letter.path' = '%s') */";
+        "/*+ OPTIONS('sink.invalid-records' = 'dead-letter', 'sink.dead-letter.path' = '%s') */"
+            .formatted(letters);
 
     insert(
         "checked",
-        hint.formatted(letters),
+        hint,
         Row.of(1L, Row.of(ints(5, 5), floats(1f, 2f))),
         Row.of(2L, Row.of(ints(5), floats(1f, 2f))),
         Row.of(3L, Row.of(new Integer[1], floats(1f))),

@@ -73,14 +73,16 @@ final class FlinkRest {
   }
 
   private String upload(Path jar) throws IOException, InterruptedException {
-    String head = "--%s\r\nContent-Disposition: form-data; name=\"jar\"; filename=\"%s\"\r\n\r\n";
+    String head =
+        "--%s\r\nContent-Disposition: form-data; name=\"jar\"; filename=\"%s\"\r\n\r\n"
+            .formatted(BOUNDARY, jar.getFileName());
     JsonNode answer =
         send(
             to("/jars/upload")
                 .header("Content-Type", "multipart/form-data; boundary=" + BOUNDARY)
                 .POST(
                     BodyPublishers.concat(
-                        BodyPublishers.ofString(head.formatted(BOUNDARY, jar.getFileName())),
+                        BodyPublishers.ofString(head),
                         BodyPublishers.ofFile(jar),
                         BodyPublishers.ofString("\r\n--" + BOUNDARY + "--\r\n"))));
     return Path.of(answer.required("filename").asText()).getFileName().toString();

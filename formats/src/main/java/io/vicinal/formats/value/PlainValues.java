@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +115,7 @@ public final class PlainValues {
         return null;
       }
     }
-    return entries;
+    return Collections.unmodifiableList(entries);
   }
 
   /** A number that is exactly an int32. */

@@ -19,6 +19,7 @@ import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.convert.Numbers;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -224,7 +225,7 @@ final class DocumentTable {
       throw new VicinalException(
           ErrorCode.UNKNOWN_FIELD, "Cannot filter: " + noColumn("'" + key + "'"));
     }
-    return places;
+    return Collections.unmodifiableList(places);
   }
 
   private record Place(FieldReference field, AttributeType type) {}

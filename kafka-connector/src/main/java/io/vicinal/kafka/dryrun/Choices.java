@@ -25,7 +25,7 @@ final class Choices {
     List<Set<String>> differences =
         readings.stream()
             .map(first::optionsUnlike)
-            .sorted(Comparator.comparing(Set::size))
+            .sorted(Comparator.comparingInt(Set::size))
             .toList();
     List<Set<String>> groups = new ArrayList<>();
     Set<String> grouped = new HashSet<>();

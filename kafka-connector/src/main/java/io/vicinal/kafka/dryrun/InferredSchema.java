@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -162,7 +163,7 @@ final class InferredSchema {
       }
       columns.add(new Attribute(name, type));
     }
-    return columns;
+    return Collections.unmodifiableList(columns);
   }
 
   /** Arrays of numbers of one length; of whole numbers only if there are no others. */

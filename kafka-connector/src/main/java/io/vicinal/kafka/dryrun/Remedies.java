@@ -72,7 +72,7 @@ final class Remedies {
       advice.forEach((option, values) -> remedies.add(alternatives(option, values)));
       remedies.addAll(renames());
     }
-    return remedies;
+    return Collections.unmodifiableList(remedies);
   }
 
   /** For a message that fits: the settings under which it may fit with another meaning. */

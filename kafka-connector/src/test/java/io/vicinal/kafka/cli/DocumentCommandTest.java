@@ -2,7 +2,6 @@ package io.vicinal.kafka.cli;
 
 import static io.vicinal.kafka.Manuals.paragraph;
 import static io.vicinal.kafka.Manuals.text;
-import static io.vicinal.kafka.Manuals.values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -78,14 +77,14 @@ class DocumentCommandTest {
     try (var command =
         RunningCommand.on(books, model, "--format=debezium-json", "--metrics-port=0")) {
       Books.eventually().until(() -> command.hasEnded() || command.total("records_total") == 5);
-      assertThat(values(books, "title")).containsExactly("a0=new", "a1=new");
+      assertThat(Manuals.values(books, "title")).containsExactly("a0=new", "a1=new");
 
       publishRow(books, "u", "a", "'title': 'last', 'body': " + PLACEHOLDER);
       Books.eventually().until(() -> command.total("reused_chunks_total") == 4);
       assertThat(command.total("embedded_chunks_total")).isEqualTo(4);
     }
-    assertThat(values(books, "title")).containsExactly("a0=last", "a1=last");
-    assertThat(values(books, "body")).containsExactly("a0=" + text(1), "a1=" + text(2));
+    assertThat(Manuals.values(books, "title")).containsExactly("a0=last", "a1=last");
+    assertThat(Manuals.values(books, "body")).containsExactly("a0=" + text(1), "a1=" + text(2));
   }
 
   @Test
@@ -102,9 +101,9 @@ class DocumentCommandTest {
     publishRow(books, "u", "b", "'title': 't', 'body': 'Drain it.'");
 
     assertRefused(books, "name an existing topic in --dead-letter-topic", model, format);
-    assertThat(values(books, "body")).containsExactly("a0=Oil it.");
+    assertThat(Manuals.values(books, "body")).containsExactly("a0=Oil it.");
     assertSucceeds(books, model, format, letters);
-    assertThat(values(books, "body")).containsExactly("a0=Oil it.", "b0=Drain it.");
+    assertThat(Manuals.values(books, "body")).containsExactly("a0=Oil it.", "b0=Drain it.");
 
     books.publish(0, json("{'doc': 'a'}"), json("{'op': 'd', 'before': {'doc': 'a'}}"));
     publishRow(books, "c", "c", "'title': 't', 'body': " + PLACEHOLDER);
@@ -112,7 +111,7 @@ class DocumentCommandTest {
     publishRow(books, "u", "c", "'title': 't', 'body': 'Oil it.'");
     assertSucceeds(books, model, format, letters);
 
-    assertThat(values(books, "body")).containsExactly("b0=Drain it.", "c0=Oil it.");
+    assertThat(Manuals.values(books, "body")).containsExactly("b0=Drain it.", "c0=Oil it.");
     assertThat(bad.messages(2))
         .extracting(letter -> letter.key())
         .containsExactly(json("{'doc': 'b'}"), json("{'doc': 'c'}"));
@@ -152,8 +151,8 @@ class DocumentCommandTest {
 
     assertSucceeds(books, model, "--chunk-texts=body");
 
-    assertThat(values(books, "body")).containsExactly("a0=three", "a2=six");
-    assertThat(values(books, "title")).containsExactly("a0=u", "a2=u");
+    assertThat(Manuals.values(books, "body")).containsExactly("a0=three", "a2=six");
+    assertThat(Manuals.values(books, "title")).containsExactly("a0=u", "a2=u");
     assertThat(endpoint.inputs()).endsWith(List.of("six"));
   }
 
@@ -185,8 +184,8 @@ class DocumentCommandTest {
 
     assertSucceeds(books, options);
 
-    assertThat(values(books, "page")).containsExactly("a0=2", "a9=9", "c0=5");
-    assertThat(values(books, "title")).containsExactly("a0=new", "a9=new", "c0=too");
+    assertThat(Manuals.values(books, "page")).containsExactly("a0=2", "a9=9", "c0=5");
+    assertThat(Manuals.values(books, "title")).containsExactly("a0=new", "a9=new", "c0=too");
     assertThat(books.records().values())
         .first()
         .satisfies(chunk -> {

@@ -2,7 +2,6 @@ package io.vicinal.kafka.connect;
 
 import static io.vicinal.kafka.Manuals.paragraph;
 import static io.vicinal.kafka.Manuals.text;
-import static io.vicinal.kafka.Manuals.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -150,7 +149,9 @@ class DocumentsTest {
     }
     boolean keepsBody = kind == 1 && row != null;
     Object body =
-        keepsBody ? row.get("body") : text(random.ints(random.nextInt(9), 0, 12).boxed().toArray());
+        keepsBody
+            ? Objects.requireNonNull(row).get("body")
+            : text(random.ints(random.nextInt(9), 0, 12).boxed().toArray());
     table.put(key, Map.of("title", "v" + n, "body", Objects.requireNonNull(body)));
     return new Message(
         key, Map.of("title", "v" + n, "body", keepsBody ? "__debezium_unavailable_value" : body));
@@ -235,7 +236,7 @@ class DocumentsTest {
       assertThat(worker.reported.get(0L))
           .contains("offset 0", "16777217 characters", "divide the document");
     }
-    assertThat(values(books, "body")).hasSize(15).contains("stop0=the of and");
+    assertThat(Manuals.values(books, "body")).hasSize(15).contains("stop0=the of and");
     assertThat(embedded()).containsOnlyOnce("the of and");
   }
 
@@ -253,9 +254,9 @@ class DocumentsTest {
       assertThat(worker.reported.get(1L)).contains("offset 1: document a", "not allowed");
       assertThat(worker.metric("dead-letters-total")).isEqualTo(2);
     }
-    assertThat(values(books, "body"))
+    assertThat(Manuals.values(books, "body"))
         .containsExactly("a0=" + text(1), "a1=" + text(2), "b0=" + text(4), "c0=" + text(5));
-    assertThat(values(books, "title")).contains("a0=third", "a1=third");
+    assertThat(Manuals.values(books, "title")).contains("a0=third", "a1=third");
     assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(6);
   }
 
@@ -275,7 +276,7 @@ class DocumentsTest {
       worker.reads(key, Map.of("op", "c", "after", Map.of("title", "old", "body", text(1)))).puts();
       worker.reads(null, Map.of("op", "t"));
       worker.reads(key, Map.of("op", "c", "after", Map.of("title", "new"))).puts();
-      assertThat(values(books, "body")).doesNotContain("a0=" + text(1));
+      assertThat(Manuals.values(books, "body")).doesNotContain("a0=" + text(1));
 
       worker.reads(null, Map.of("op", "t")).puts();
       assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(4);
@@ -292,7 +293,7 @@ class DocumentsTest {
 
       assertThatThrownBy(worker::puts).hasMessageContaining("offset 1: document b");
     }
-    assertThat(values(books, "body")).containsExactly("a0=" + text(1));
+    assertThat(Manuals.values(books, "body")).containsExactly("a0=" + text(1));
     assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(1);
 
     // The brokers are asked only whether the partition reaches the stored offset.
@@ -303,7 +304,7 @@ class DocumentsTest {
 
       assertThat(worker.reported).containsOnlyKeys(1L);
     }
-    assertThat(values(books, "body"))
+    assertThat(Manuals.values(books, "body"))
         .containsExactly("a0=" + text(1), "b0=" + text(3), "c0=" + text(2));
   }
 
@@ -319,7 +320,8 @@ class DocumentsTest {
       alter(new SchemaChange.SetProperty("refused-placeholder", Optional.empty()));
       worker.reads("c", Map.of("body", "n/a")).puts();
     }
-    assertThat(values(books, "body")).containsExactly("a0=" + text(1), "b0=" + text(2), "c0=n/a");
+    assertThat(Manuals.values(books, "body"))
+        .containsExactly("a0=" + text(1), "b0=" + text(2), "c0=n/a");
   }
 
   @Test
@@ -351,9 +353,9 @@ class DocumentsTest {
       worker.reads("a", Map.of("title", "t", "body", text(2, 1), "year", 1999));
       worker.reads("b", Map.of("content", text(3))).puts();
 
-      assertThat(values(books, "content"))
+      assertThat(Manuals.values(books, "content"))
           .containsExactly("a0=" + text(2), "a1=" + text(1), "b0=" + text(3));
-      assertThat(values(books, "year")).containsExactly("a0=1999", "a1=1999", "b0=null");
+      assertThat(Manuals.values(books, "year")).containsExactly("a0=1999", "a1=1999", "b0=null");
       assertThat(embedded()).hasSize(3);
 
       alter(new SchemaChange.SetProperty("chunking.tokens", Optional.of("16")));
@@ -386,7 +388,9 @@ class DocumentsTest {
       assertThat(log.lines()).anyMatch(line -> line.contains("reading them again"));
       assertThat(worker.reported).isEmpty();
     }
-    assertThat(values(books, "content")).hasSize(4).contains("a2=" + text(2), "b0=" + text(0));
+    assertThat(Manuals.values(books, "content"))
+        .hasSize(4)
+        .contains("a2=" + text(2), "b0=" + text(0));
     assertThat(embedded()).hasSize(3);
   }
 }

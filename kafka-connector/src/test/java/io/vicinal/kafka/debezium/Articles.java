@@ -154,9 +154,10 @@ record Articles(Postgres postgres, String table) {
   Map<String, VectorRecord> rows() throws IOException, InterruptedException {
     Map<String, VectorRecord> rows = new TreeMap<>();
     String query =
-        "SELECT to_jsonb(t) || jsonb_build_object('meta', meta::text, 'embedding',"
-            + " embedding::real[]) FROM %s t";
-    for (String line : postgres.sql(query.formatted(table))) {
+        ("SELECT to_jsonb(t) || jsonb_build_object('meta', meta::text, 'embedding',"
+                + " embedding::real[]) FROM %s t")
+            .formatted(table);
+    for (String line : postgres.sql(query)) {
       JsonNode row = Json.readTree(line.getBytes(StandardCharsets.UTF_8), "a row");
       Map<String, Object> attributes = new HashMap<>();
       COLUMNS.stream()

@@ -72,7 +72,7 @@ public record FillRequest(String field, String model, List<Fill> records) {
         .toList();
   }
 
-  /** The inverse of {@link RecordId#toString}. */
+  /** The inverse of {@code toString} of a {@link RecordId}. */
   public static RecordId parseId(CollectionSchema schema, String id) {
     try {
       return schema.idType() == IdType.INT64 ? RecordId.of(Long.parseLong(id)) : RecordId.of(id);

@@ -14,6 +14,7 @@ import io.vicinal.api.internal.rules.ChunkingProperties;
 import io.vicinal.arrow.ValueConversion;
 import io.vicinal.protocol.json.Json;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -135,7 +136,7 @@ public final class IdCodec {
     if (array.isArray()) {
       array.forEach(parts::add);
     }
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   private VicinalException refusal(JsonNode json, String prefix, @Nullable VicinalException cause) {

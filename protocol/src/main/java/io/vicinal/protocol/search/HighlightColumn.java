@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Highlight;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,7 @@ public final class HighlightColumn {
       }
       highlights.put(column, List.copyOf(ranges));
     }
-    return highlights;
+    return Collections.unmodifiableMap(highlights);
   }
 
   private ListVector list(VectorSchemaRoot batch, String column) {

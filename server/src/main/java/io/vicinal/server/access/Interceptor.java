@@ -138,6 +138,7 @@ public final class Interceptor implements BatchDatabase {
   /** Returns a proxy that runs each call of the target as the table says. */
   <T> T intercept(OperationTable<T> table, T target) {
     Class<T> type = table.type();
+    @SuppressWarnings("ReferenceEquality") // The proxy's equals would call this handler again.
     InvocationHandler handler =
         (proxy, method, given) -> {
           Object[] arguments = given == null ? NO_ARGUMENTS : given;

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ final class QueryEncoding {
             .add(sides.length == 1 ? "" : decode(sides[1]));
       }
     }
-    return parameters;
+    return Collections.unmodifiableMap(parameters);
   }
 
   /** As above for a segment of a path, where a plus sign is no space. */

@@ -304,8 +304,9 @@ class AccessTest {
   }
 
   private String create(String by, String name, String role, String collections) {
-    String body = "{'name': '%s', 'role': '%s', 'collections': ['%s']}";
-    Answer answer = send(by, "POST", "/v1/keys", body.formatted(name, role, collections));
+    String body =
+        "{'name': '%s', 'role': '%s', 'collections': ['%s']}".formatted(name, role, collections);
+    Answer answer = send(by, "POST", "/v1/keys", body);
     assertThat(answer.status()).as(answer.body()).isEqualTo(201);
     return answer.json().path("key").asText();
   }

@@ -335,8 +335,10 @@ class AdmissionTest {
 
   private static Socket post(String path, String body) throws IOException {
     Socket client = new Socket(InetAddress.getLoopbackAddress(), node.restPort());
-    String head = "POST %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n\r\n";
-    client.getOutputStream().write((head.formatted(path, body.length()) + body).getBytes(UTF_8));
+    String head =
+        "POST %s HTTP/1.1\r\nHost: localhost\r\nContent-Length: %s\r\n\r\n"
+            .formatted(path, body.length());
+    client.getOutputStream().write((head + body).getBytes(UTF_8));
     return client;
   }
 

@@ -139,8 +139,9 @@ class BackfillTest {
          'vectors': {'v': {'metric': 'dot', 'dimension': 3, 'source': 'title', 'model': '%s',
                            'splitter': {'tokens': 16, 'overlap': 0}}},
          'attributes': {'doc': 'string', 'n': 'int64', 'title': 'string'}}
-        """;
-    node.post("/v1/collections", definition.formatted(model));
+        """
+            .formatted(model);
+    node.post("/v1/collections", definition);
     Films films = films("chunks");
     for (String id : List.of("a", "b", "c")) {
       films.post(

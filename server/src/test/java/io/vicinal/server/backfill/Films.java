@@ -57,8 +57,9 @@ record Films(TestNode node, RemoteDatabase database, String name, String model) 
         """
         {'name': '%s', 'shards': 2, %s 'vectors': {'v': {'metric': 'dot', 'dimension': 2}},
          'attributes': {'title': 'string', 'year': 'int64'}}
-        """;
-    Answer created = node.post("/v1/collections", definition.formatted(name, keys));
+        """
+            .formatted(name, keys);
+    Answer created = node.post("/v1/collections", definition);
     assertThat(created.status()).as(created.body()).isIn(201, 409);
     open().upsert(LongStream.range(0, count).mapToObj(id -> film(id, titles.apply(id))).toList());
     return this;
@@ -82,8 +83,9 @@ record Films(TestNode node, RemoteDatabase database, String name, String model) 
         """
         {'changes': [{'op': 'add', 'path': ['w'],
           'vector': {'metric': 'dot', 'dimension': 3, 'source': 'title', 'model': '%s'}}]}
-        """;
-    return post("schema", change.formatted(model)).toString();
+        """
+            .formatted(model);
+    return post("schema", change).toString();
   }
 
   JsonNode post(String path, String body) {

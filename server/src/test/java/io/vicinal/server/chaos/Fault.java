@@ -184,7 +184,7 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
             case STORE_OUTAGE, DAMAGED_OBJECT -> 0;
           };
       if (kind == Kind.LOST_NODE) {
-        living.remove(all.get(0));
+        living.remove(/* element */ all.get(0));
         kinds.removeIf(Kind.KEY_ROTATION::equals);
         next.removeIf(Kind.KEY_ROTATION::equals);
       }

@@ -252,14 +252,15 @@ class ChangeModelCommandTest {
   void aDeclarationTakesALabelThatOnlyOneModelHas() {
     String field = "{'metric': 'dot', 'dimension': 3, 'source': 'title', 'model': '%s'}";
     String create = "{'name': 'short', 'attributes': {'title': 'string'}, 'vectors': {'v': %s}}";
-    String add = "{'changes': [{'op': 'add', 'path': ['w'], 'vector': %s}]}";
 
     assertThat(node.post("/v1/collections", create.formatted(field.formatted("twin"))).body())
         .contains("has several", "twin@1@", "twin@2@");
     assertThat(node.post("/v1/collections", create.formatted(field.formatted("first"))).body())
         .contains(first);
-    assertThat(post("short/schema", add.formatted(field.formatted("second"))).body())
-        .contains(second);
+    String add =
+        "{'changes': [{'op': 'add', 'path': ['w'], 'vector': %s}]}"
+            .formatted(field.formatted("second"));
+    assertThat(post("short/schema", add).body()).contains(second);
     CollectionSchema altered =
         database
             .alterCollection("short", new EmbeddingSource("w", "title", "first")::applyTo)
@@ -514,8 +515,9 @@ class ChangeModelCommandTest {
          'vectors': {'v': {'metric': 'euclidean', 'dimension': 3}},
          'attributes': {'doc': 'string', 'n': 'int64', 'body': 'string'},
          'properties': {'chunking.text': 'body', 'chunking.vector': 'v', 'embedding.v.model': '%s'}}
-        """;
-    assertThat(node.post("/v1/collections", definition.formatted(first)).status()).isEqualTo(201);
+        """
+            .formatted(first);
+    assertThat(node.post("/v1/collections", definition).status()).isEqualTo(201);
     String upsert = "{'changes': [{'upsert': {'id': '%s', 'attributes': {'body': '%s'}}}]}";
     String lengthy = upsert.formatted("a", "Prime the pump with clean water. ".repeat(6));
     post("manuals/documents", lengthy);
@@ -622,9 +624,9 @@ class ChangeModelCommandTest {
          'vectors': {'v': {'metric': 'euclidean', 'dimension': 3,
                            'source': 'title', 'model': '%s'}},
          'properties': {'text.title.analyzer': 'english'}}
-        """;
-    assertThat(node.post("/v1/collections", definition.formatted(name, first)).status())
-        .isEqualTo(201);
+        """
+            .formatted(name, first);
+    assertThat(node.post("/v1/collections", definition).status()).isEqualTo(201);
     RemoteCollection films = database.collection(name);
     films.upsert(TITLES.stream().map(title -> film(TITLES.indexOf(title), title)).toList());
     return films;
@@ -635,8 +637,9 @@ class ChangeModelCommandTest {
         """
         {'name': '%s', 'attributes': {'title': 'string'}, 'properties': {'embedding.v.model': '%s'},
          'vectors': {'v': {'metric': 'euclidean', 'dimension': 3}}}
-        """;
-    node.post("/v1/collections", definition.formatted(name, first));
+        """
+            .formatted(name, first);
+    node.post("/v1/collections", definition);
     VectorRecord film =
         new VectorRecord(RecordId.of(0), Map.of("v", vector), Map.of("title", "Up"));
     database.collection(name).upsert(List.of(film));

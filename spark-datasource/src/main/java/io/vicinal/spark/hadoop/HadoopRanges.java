@@ -88,7 +88,7 @@ public final class HadoopRanges implements RemoteFiles {
       }
       return lengths;
     } catch (FileNotFoundException e) {
-      return Map.of();
+      return new HashMap<>();
     } catch (IOException e) {
       throw failure("list", folder, e);
     }

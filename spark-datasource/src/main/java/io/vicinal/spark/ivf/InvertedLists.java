@@ -27,6 +27,8 @@ final class InvertedLists implements Serializable {
   private static final int HASHED_LISTS = 1 << 12;
 
   private final int dimension;
+
+  @SuppressWarnings("serial") // A HashMap or Map.of(), and both are serializable.
   private final Map<UnsafeRow, Clusters> clustered;
 
   /** For each list and the end, about how many targets come before it. */

@@ -44,11 +44,16 @@ public final class NearestJoinExec extends PhysicalNode {
   private static final long serialVersionUID = 1L;
   private static final Logger logger = LoggerFactory.getLogger(NearestJoinExec.class);
 
+  @SuppressWarnings("serial") // Scala's sequences are serializable, though Seq does not say so.
   private final Seq<SparkPlan> sides;
+
   private final JoinParts parts;
   private final NeighborSource source;
   private final Choice choice;
+
+  @SuppressWarnings("serial") // Scala's sequences are serializable, though Seq does not say so.
   private final Seq<Attribute> partial;
+
   private transient @Nullable JoinMetrics metrics;
   private transient volatile IvfPlanner.@Nullable Outcome outcome;
 

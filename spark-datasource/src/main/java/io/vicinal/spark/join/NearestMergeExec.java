@@ -32,7 +32,10 @@ public final class NearestMergeExec extends PhysicalNode {
   private static final long serialVersionUID = 1L;
 
   private final SparkPlan child;
+
+  @SuppressWarnings("serial") // Scala's sequences are serializable, though Seq does not say so.
   private final Seq<Attribute> queries;
+
   private final JoinParts parts;
   private transient @Nullable SQLMetric rows;
 

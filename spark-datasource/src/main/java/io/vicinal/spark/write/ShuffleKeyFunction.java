@@ -81,7 +81,9 @@ public final class ShuffleKeyFunction implements UnboundFunction {
   private static final class Bound implements ScalarFunction<Integer> {
     private static final long serialVersionUID = 1L;
 
+    @SuppressWarnings("serial") // Stream.toList gives a serializable one.
     private final List<DataType> keyTypes;
+
     private transient @Nullable ShuffleKeys known;
 
     Bound(List<DataType> keyTypes) {

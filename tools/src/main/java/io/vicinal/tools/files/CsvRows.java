@@ -3,6 +3,7 @@ package io.vicinal.tools.files;
 import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ValueConversion;
 import java.io.IOException;
@@ -43,8 +44,8 @@ final class CsvRows implements RowReader {
     this.csv =
         CsvReader.builder()
             .fieldSeparator(dialect.delimiter())
-            .allowExtraFields(true)
-            .allowMissingFields(true)
+            .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .trimWhitespacesAroundQuotes(dialect.delimiter() > ' ')
             .maxBufferSize(LONGEST_FIELD)
             .build(fields, new QuoteFilter(file, text, dialect));

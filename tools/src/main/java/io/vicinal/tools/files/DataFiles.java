@@ -89,7 +89,7 @@ final class DataFiles {
               return FileVisitResult.CONTINUE;
             }
 
-            /** A folder is opened before it can be skipped, and only root may open lost+found. */
+            // A folder is opened before it can be skipped, and only root may open lost+found.
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
               if (file.equals(directory) || isData(directory, file)) {

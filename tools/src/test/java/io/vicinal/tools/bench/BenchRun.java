@@ -14,6 +14,7 @@ import picocli.CommandLine;
  */
 record BenchRun(int exitCode, String output, String errors) {
   /** Runs a command line, whose arguments have no blanks. */
+  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency.
   static BenchRun of(String commandLine, Object... arguments) {
     String line = String.format(Locale.ROOT, commandLine, arguments);
     return ofArguments(line.isEmpty() ? new String[0] : line.split(" ", -1));

@@ -9,6 +9,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -106,7 +107,7 @@ public final class ReplaceRules {
         kept.add(source.field());
       }
     }
-    return kept;
+    return Collections.unmodifiableSet(kept);
   }
 
   /** Whether a column may be computed from a chunk's text, so that no new text can inherit it. */

@@ -200,7 +200,7 @@ class RatisReplicatedLogsIT {
     machine = machine.restarted();
     try (RatisReplicatedLogs logs = start(path)) {
       open(logs, machine);
-      assertThat(machine.texts()).isEqualTo(Stream.concat(texts.stream(), texts.stream()).toList());
+      assertThat(machine.texts()).isEqualTo(Stream.of(texts, texts).flatMap(List::stream).toList());
     }
   }
 

@@ -11,7 +11,7 @@ import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.memory.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class RemoteScanTest {
 
   private final AtomicLong now = new AtomicLong();
-  private final Map<CompletableFuture<Boolean>, Long> timers = new HashMap<>();
+  private final IdentityHashMap<CompletableFuture<Boolean>, Long> timers = new IdentityHashMap<>();
   private final AtomicBoolean connected = new AtomicBoolean(true);
   private final DatabaseMemory memory = new DatabaseMemory("test", new RootAllocator());
   private final Admission admission = new Admission(MemoryBudget.ofHeap(64 << 20));

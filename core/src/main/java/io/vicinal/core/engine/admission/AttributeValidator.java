@@ -135,7 +135,7 @@ final class AttributeValidator {
     return text == null || text.isWellFormed(at)
         ? null
         : " is not UTF-8; bytes belong into "
-            + (values == column ? "an attribute" : "elements")
+            + (values.equals(column) ? "an attribute" : "elements")
             + " of type "
             + ScalarType.BINARY;
   }

@@ -121,11 +121,11 @@ public final class IndexChoice {
       for (SegmentView segment : type == IndexType.AUTO ? List.<SegmentView>of() : segments) {
         boolean differs =
             stored(segment, version, field)
-                .filter(format -> format != IndexFormats.of(type))
+                .filter(format -> !format.equals(IndexFormats.of(type)))
                 .isPresent();
         if (differs
             && segment.liveRows() > 0
-            && outdated.stream().noneMatch(each -> each.segment() == segment.segment())) {
+            && outdated.stream().noneMatch(each -> each.isOf(segment.segment()))) {
           outdated.add(segment);
         }
       }

@@ -117,7 +117,7 @@ record Compaction(List<SegmentView> sources) {
     List<SegmentView> replaced = new ArrayList<>();
     replaced.add(new SegmentView(merged, rows, deleted));
     for (SegmentView segment : segments) {
-      if (sources.stream().noneMatch(source -> source.segment() == segment.segment())) {
+      if (sources.stream().noneMatch(source -> source.isOf(segment.segment()))) {
         replaced.add(segment);
       } else if (!segment.filled().isEmpty()) {
         replaced.add(
@@ -130,7 +130,7 @@ record Compaction(List<SegmentView> sources) {
   private static void deletedSince(
       SegmentView source, List<SegmentView> segments, int firstRow, RoaringBitmap deleted) {
     for (SegmentView segment : segments) {
-      if (segment.segment() == source.segment()) {
+      if (segment.isOf(source.segment())) {
         RoaringBitmap since = RoaringBitmap.andNot(segment.deleted(), source.deleted());
         since.or(segment.filled());
         since.forEach((int row) -> deleted.add(firstRow + row - source.deleted().rank(row)));

@@ -258,7 +258,7 @@ public final class Compactor {
    * answer cannot turn to true during {@link Checkpoints#withSaved}.
    */
   public boolean isReading(Segment segment) {
-    return reading.stream().anyMatch(each -> each.segment() == segment);
+    return reading.stream().anyMatch(each -> each.isOf(segment));
   }
 
   private List<Long> unclean(CheckpointState saved) {

@@ -102,7 +102,7 @@ final class MergeMemory {
       if (!fitting.isEmpty()) {
         return new Compaction(fitting);
       }
-      candidates.removeIf(each -> each.segment() == sources.get(0).segment());
+      candidates.removeIf(each -> each.isOf(sources.get(0).segment()));
     }
     return new Compaction(List.of());
   }

@@ -47,6 +47,9 @@ record MergeTarget(
         .map(each -> (SealedSegment) each.segment())
         .anyMatch(source ->
             source.unindexedComponents() > 0
-                || source.format(version, field.name()).orElse(format(field)) != format(field));
+                || !source
+                    .format(version, field.name())
+                    .orElse(format(field))
+                    .equals(format(field)));
   }
 }

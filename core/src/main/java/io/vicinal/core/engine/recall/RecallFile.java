@@ -81,7 +81,7 @@ public final class RecallFile implements AutoCloseable {
       return columns;
     } catch (VicinalException e) {
       logger.warn("recall targets are widened again after the next check: {}", e.getMessage());
-      return Map.of();
+      return new HashMap<>();
     }
   }
 

@@ -472,8 +472,8 @@ public final class Checkpoints {
         new OverlayWriter(state, room, writers.apply(version), captured, frozen).write(rewrites);
     state.replace(present ->
         present.stream()
-            .flatMap(each ->
-                each.segment() == frozen.segment() ? written.of(each).stream() : Stream.of(each))
+            .flatMap(
+                each -> each.isOf(frozen.segment()) ? written.of(each).stream() : Stream.of(each))
             .toList());
     if (written.segment().isPresent() && written.moved().isEmpty()) {
       ((SealedSegment) frozen.segment()).giveWayTo(written.segment().get(), state.budget());
@@ -481,7 +481,7 @@ public final class Checkpoints {
     written.segment().ifPresent(segment -> segment.chargeTo(state.budget()));
     List<SegmentView> parts =
         written.of(frozen).stream().filter(each -> each.liveRows() > 0).toList();
-    if (parts.stream().noneMatch(each -> each.segment() == frozen.segment())) {
+    if (parts.stream().noneMatch(each -> each.isOf(frozen.segment()))) {
       drop(frozen);
     }
     return parts;
@@ -489,9 +489,8 @@ public final class Checkpoints {
 
   /** Takes a segment out of the state; no entry brings a deleted row back. */
   private void drop(SegmentView dead) {
-    state.replace(
-        present -> present.stream().filter(each -> each.segment() != dead.segment()).toList());
-    if (saved.segments().stream().noneMatch(kept -> kept.segment() == dead.segment())) {
+    state.replace(present -> present.stream().filter(each -> !each.isOf(dead.segment())).toList());
+    if (saved.segments().stream().noneMatch(kept -> kept.isOf(dead.segment()))) {
       dead.segment().release();
       if (dead.segment() instanceof SealedSegment sealed) {
         manifests.deleteIfUnnamed(sealed.id());
@@ -555,7 +554,7 @@ public final class Checkpoints {
   /** Lets go of the segments that are in the first list only, and not in the state. */
   private void release(List<SegmentView> before, List<SegmentView> after) {
     for (SegmentView segment : before) {
-      if (after.stream().noneMatch(kept -> kept.segment() == segment.segment())
+      if (after.stream().noneMatch(kept -> kept.isOf(segment.segment()))
           && !state.has(segment.segment())) {
         segment.segment().release();
       }

@@ -37,6 +37,11 @@ public record SegmentView(
     this(segment, rows, deleted, Optional.empty());
   }
 
+  /** Whether it is a view of that very segment, at whatever moment. */
+  public boolean isOf(Segment other) {
+    return segment.equals(other);
+  }
+
   /** The rows that exist and have a vector in the overlay, in a bitmap that is the caller's. */
   public RoaringBitmap filled() {
     return overlay

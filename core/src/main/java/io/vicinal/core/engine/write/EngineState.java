@@ -397,7 +397,7 @@ public final class EngineState {
   /** Whether a segment has an overlay at present. */
   public boolean hasOverlay(Segment segment) {
     return view.segments().stream()
-        .anyMatch(each -> each.segment() == segment && each.overlay().isPresent());
+        .anyMatch(each -> each.isOf(segment) && each.overlay().isPresent());
   }
 
   /** Whether a segment reads rows or indexes from an object store. Asking waits for no entry. */
@@ -416,7 +416,7 @@ public final class EngineState {
 
   /** Whether the present view has a segment. */
   public boolean has(Segment segment) {
-    return view.segments().stream().anyMatch(each -> each.segment() == segment);
+    return view.segments().stream().anyMatch(each -> each.isOf(segment));
   }
 
   private Stream<GrowingSegment> growing() {

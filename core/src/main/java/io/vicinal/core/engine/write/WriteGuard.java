@@ -108,6 +108,7 @@ public record WriteGuard(String sql, Optional<Backfill> backfill) {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // A root's equals compares all of its values.
     public boolean test(StoredRow row) {
       if (row.columns() != rowGroup) {
         rowGroup = row.columns();

@@ -191,6 +191,7 @@ public final class HnswVerifier {
     return false;
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency.
   private void fault(String format, Object... values) {
     faults.add(String.format(Locale.ROOT, format, values));
   }

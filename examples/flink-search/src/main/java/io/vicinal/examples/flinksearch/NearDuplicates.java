@@ -33,17 +33,6 @@ final class NearDuplicates {
 
   private static final String COLLECTION = "originals";
 
-  /** A post that is read again after a failure finds itself, and so stays an original. */
-  private static final String SEARCH =
-      """
-      SELECT p.id, p.forum, p.embedding, COALESCE(o.id, p.id) AS original
-      FROM posts AS p
-      LEFT JOIN LATERAL TABLE(vicinal_search(
-        MAP['uri', '%s', 'collection', '%s', 'field', 'embedding', 'columns', 'id STRING',
-            'max-distance', '%s'],
-        p.embedding, 1, 'forum = ?', p.forum)) AS o ON TRUE\
-      """;
-
   private NearDuplicates() {}
 
   /** Defines the job, and returns a verdict for each post. */
@@ -66,7 +55,18 @@ final class NearDuplicates {
     StreamTableEnvironment sql = StreamTableEnvironment.create(posts.getExecutionEnvironment());
     sql.createTemporarySystemFunction("vicinal_search", VicinalSearch.class);
     sql.createTemporaryView("posts", posts);
-    Table found = sql.sqlQuery(SEARCH.formatted(uri, COLLECTION, MAX_DISTANCE));
+    // A post that is read again after a failure finds itself, and so stays an original.
+    String search =
+        """
+        SELECT p.id, p.forum, p.embedding, COALESCE(o.id, p.id) AS original
+        FROM posts AS p
+        LEFT JOIN LATERAL TABLE(vicinal_search(
+          MAP['uri', '%s', 'collection', '%s', 'field', 'embedding', 'columns', 'id STRING',
+              'max-distance', '%s'],
+          p.embedding, 1, 'forum = ?', p.forum)) AS o ON TRUE\
+        """
+            .formatted(uri, COLLECTION, MAX_DISTANCE);
+    Table found = sql.sqlQuery(search);
     return sql.<Row>toDataStream(
             found,
             DataTypes.ROW(

@@ -21,6 +21,7 @@ final class Console {
   }
 
   /** A line. */
+  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency.
   void say(String format, Object... values) {
     out.println(String.format(Locale.ROOT, format, values));
     lastProgress = System.nanoTime();

@@ -29,7 +29,7 @@ class NearestTargetsTest {
     }
     List<Target> expected =
         targets.stream()
-            .sorted(Comparator.comparing(Target::distance).thenComparing(Target::row))
+            .sorted(Comparator.comparingDouble(Target::distance).thenComparingInt(Target::row))
             .limit(k)
             .toList();
 
