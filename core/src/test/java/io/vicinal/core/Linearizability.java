@@ -9,8 +9,8 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
  * some order of the same calls on a sequential specification: once by switching threads at each
  * access of shared memory, and once on real threads, which may see each other's writes late.
  *
- * <p>Callers are named {@code *IT}, which gives each a JVM of its own. Lincheck redefines all loaded
- * classes, and on Java 25 that takes minutes in a JVM that has run the other tests.
+ * <p>Callers are named {@code *IT}, which gives each a JVM of its own. Lincheck redefines all
+ * loaded classes, and on Java 25 that takes minutes in a JVM that has run the other tests.
  */
 public final class Linearizability {
   private static final int SCENARIOS = Sample.of(1, 3);
