@@ -2,7 +2,6 @@ package io.vicinal.formats;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -41,17 +40,14 @@ final class PackedHeaders {
 
   static Map<String, byte[]> headers(String packed) {
     int at = packed.indexOf(HEADER);
-    if (at < 0) {
-      return Map.of();
-    }
     Map<String, byte[]> headers = new LinkedHashMap<>();
-    while (at < packed.length()) {
+    while (at >= 0 && at < packed.length()) {
       Item name = Item.read(packed, at + 1);
       Item value = Item.read(packed, name.end());
       headers.put(name.text(), value.text().getBytes(ISO_8859_1));
       at = value.end();
     }
-    return Collections.unmodifiableMap(headers);
+    return headers;
   }
 
   private record Item(String text, int end) {
