@@ -99,7 +99,8 @@ final class SparseColumnsTest {
     assertThat(
             rows(
                 """
-                SELECT t.words FROM (SELECT *, PROCTIME() AS arrived FROM (VALUES 2) AS given (n)) AS q
+                SELECT t.words
+                FROM (SELECT *, PROCTIME() AS arrived FROM (VALUES 2) AS given (n)) AS q
                 JOIN turned FOR SYSTEM_TIME AS OF q.arrived AS t ON t.id = q.n\
                 """))
         .containsExactly(Row.of(Row.of(new Double[] {0.25}, ints(9))));

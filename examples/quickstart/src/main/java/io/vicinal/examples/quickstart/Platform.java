@@ -215,6 +215,11 @@ final class Platform implements AutoCloseable {
   private List<String> flags(String... flags) {
     List<String> all = new ArrayList<>(List.of(flags));
     all.add("-Djava.io.tmpdir=" + temporary());
+    all.add("--enable-native-access=ALL-UNNAMED");
+    // Arrow needs Netty to use Unsafe. Spark's own launcher passes this flag too.
+    if (Runtime.version().feature() >= 23) {
+      all.add("--sun-misc-unsafe-memory-access=allow");
+    }
     return all;
   }
 
