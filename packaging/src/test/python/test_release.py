@@ -1,6 +1,7 @@
 """What bin/release makes of a clone of HEAD runs the README's examples on PyPI's engines."""
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -193,7 +194,8 @@ def test_the_sql_client_of_flink_runs_with_its_jar_and_is_told_of_a_wrong_one(
         return installed.run(
             client, "embedded", "--jar", published(release, f"vicinal-flink-{jar}"),
             "--file", "job.sql",
-            FLINK_LOG_DIR=str(installed.home)).stdout
+            # Flink's scripts do not start on Java 25.
+            JAVA_HOME=os.environ["JAVA17_HOME"], FLINK_LOG_DIR=str(installed.home)).stdout
 
     with installed.node() as (rest, flight):
         example = readme_example("'connector' = 'vicinal'").replace("grpc://127.0.0.1:8741", flight)

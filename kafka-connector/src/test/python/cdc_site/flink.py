@@ -1,6 +1,7 @@
 """A standalone session cluster of Flink with its default memory, started by Flink's own scripts."""
 
 import io
+import os
 import re
 import shutil
 import subprocess
@@ -46,6 +47,8 @@ class Flink:
         self._configure(ports)
         places = {f"FLINK_{name.upper()}_DIR": self._folder / name
                   for name in ("lib", "conf", "log", "pid", "plugins")}
+        # Flink's scripts do not start on Java 25.
+        places["JAVA_HOME"] = Path(os.environ["JAVA17_HOME"])
         (self._folder / "plugins").mkdir()
         self._job_manager = Service(folder / "jobmanager.log", places)
         self.task_manager = Service(folder / "taskmanager.log", places)

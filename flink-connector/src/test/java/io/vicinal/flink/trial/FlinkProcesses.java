@@ -100,10 +100,13 @@ record FlinkProcesses(
         Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
       }
     }
+    // Flink's scripts do not start on Java 25.
+    String java = System.getenv().getOrDefault("JAVA17_HOME", System.getProperty("java.home"));
     Function<String, List<String>> script =
         name ->
             List.of(
                 "env",
+                "JAVA_HOME=" + java,
                 "FLINK_CONF_DIR=" + conf,
                 "FLINK_LIB_DIR=" + lib,
                 "FLINK_LOG_DIR=" + directory,
