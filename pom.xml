@@ -76,6 +76,7 @@
     <d3.version>7.9.2</d3.version>
     <errorprone.version>2.54.0</errorprone.version>
     <extjwnl.data.version>1.2</extjwnl.data.version>
+    <!-- The Java Operator SDK is built on release 7. -->
     <fabric8.version>7.9.1</fabric8.version>
     <fastcsv.version>4.4.1</fastcsv.version>
     <flink.version>2.3.0</flink.version>
