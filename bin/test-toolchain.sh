@@ -56,8 +56,7 @@ find_python() {
     python=$(conda_folder "$python" "python=$1")/$python || exit
 }
 
-# Sets `python` to the Python that .python-version names. ONNX Runtime, which makes the benchmarks'
-# data, has no build for a later one.
+# Sets `python` to the project's Python. Keep this release in step with .python-version.
 find_current_python() {
   find_python 3.14.8
 }

@@ -132,7 +132,7 @@ def scann_tree(sides: Sides) -> Tuned | None:
     try:
         engines.installed("scann")
     except Unavailable as e:
-        say(f"scann has no build for every release of Python, and {e}")
+        say(f"scann may have no build for this release of Python; {e}")
         return None
     indexes = [
         Index(f"{lists} leaves, blocks of {block}, probes", partial(_scann, lists, block), tried)

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import conda_forge
+from processes import ROOT
 
-ROOT = Path(__file__).resolve().parents[4]
 REQUIREMENTS = ROOT / "bin/older-spark-requirements.txt"
 # Earlier releases run neither on Java 25 nor with pandas 3.
 FIRST_CURRENT = (4, 2)
