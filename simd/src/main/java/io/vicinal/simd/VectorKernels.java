@@ -8,7 +8,7 @@ import io.vicinal.core.distance.TileKernels;
 import java.util.Optional;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
-import jdk.incubator.vector.VectorOperators;
+import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
@@ -37,6 +37,23 @@ final class VectorKernels implements DistanceKernels {
   private static final int LANES = SPECIES.length();
   private static final VectorSpecies<Integer> INTS =
       VectorSpecies.of(int.class, SPECIES.vectorShape());
+
+  /**
+   * The steps that add up the lanes of a distance in a fixed order: each step swaps halves,
+   * quarters and so on. {@code reduceLanes} leaves the order open, and Java 25 changes the order
+   * when it compiles a kernel. The same pair of vectors would then have two distances, and pages of
+   * a search would repeat or skip hits.
+   */
+  @SuppressWarnings("unchecked") // Java has no generic arrays, and a list's iterator is an object.
+  private static final VectorShuffle<Float>[] BUTTERFLY =
+      (VectorShuffle<Float>[]) new VectorShuffle<?>[Integer.numberOfTrailingZeros(LANES)];
+
+  static {
+    for (int step = 0; step < BUTTERFLY.length; step++) {
+      int span = LANES >> (step + 1);
+      BUTTERFLY[step] = VectorShuffle.fromOp(SPECIES, lane -> lane ^ span);
+    }
+  }
 
   private final TileKernels tiles = new VectorTileKernels();
   private final VectorCodeKernels codes = new VectorCodeKernels();
@@ -137,7 +154,10 @@ final class VectorKernels implements DistanceKernels {
     for (int end = d - LANES; i <= end; i += LANES) {
       sums = fromArray(SPECIES, a, ao + i).fma(fromArray(SPECIES, b, bo + i), sums);
     }
-    float sum = sums.reduceLanes(VectorOperators.ADD);
+    for (VectorShuffle<Float> swap : BUTTERFLY) {
+      sums = sums.add(sums.rearrange(swap));
+    }
+    float sum = sums.lane(0);
     for (; i < d; i++) {
       sum += a[ao + i] * b[bo + i];
     }
@@ -151,7 +171,10 @@ final class VectorKernels implements DistanceKernels {
       FloatVector difference = fromArray(SPECIES, a, ao + i).sub(fromArray(SPECIES, b, bo + i));
       sums = difference.fma(difference, sums);
     }
-    float sum = sums.reduceLanes(VectorOperators.ADD);
+    for (VectorShuffle<Float> swap : BUTTERFLY) {
+      sums = sums.add(sums.rearrange(swap));
+    }
+    float sum = sums.lane(0);
     for (; i < d; i++) {
       float difference = a[ao + i] - b[bo + i];
       sum += difference * difference;
@@ -180,10 +203,16 @@ final class VectorKernels implements DistanceKernels {
       s2 = x.fma(fromArray(SPECIES, b2, o2 + i), s2);
       s3 = x.fma(fromArray(SPECIES, b3, o3 + i), s3);
     }
-    into[0] = s0.reduceLanes(VectorOperators.ADD);
-    into[1] = s1.reduceLanes(VectorOperators.ADD);
-    into[2] = s2.reduceLanes(VectorOperators.ADD);
-    into[3] = s3.reduceLanes(VectorOperators.ADD);
+    for (VectorShuffle<Float> swap : BUTTERFLY) {
+      s0 = s0.add(s0.rearrange(swap));
+      s1 = s1.add(s1.rearrange(swap));
+      s2 = s2.add(s2.rearrange(swap));
+      s3 = s3.add(s3.rearrange(swap));
+    }
+    into[0] = s0.lane(0);
+    into[1] = s1.lane(0);
+    into[2] = s2.lane(0);
+    into[3] = s3.lane(0);
   }
 
   private static void squaredEuclideansOf(
@@ -211,10 +240,16 @@ final class VectorKernels implements DistanceKernels {
       s2 = d2.fma(d2, s2);
       s3 = d3.fma(d3, s3);
     }
-    into[0] = s0.reduceLanes(VectorOperators.ADD);
-    into[1] = s1.reduceLanes(VectorOperators.ADD);
-    into[2] = s2.reduceLanes(VectorOperators.ADD);
-    into[3] = s3.reduceLanes(VectorOperators.ADD);
+    for (VectorShuffle<Float> swap : BUTTERFLY) {
+      s0 = s0.add(s0.rearrange(swap));
+      s1 = s1.add(s1.rearrange(swap));
+      s2 = s2.add(s2.rearrange(swap));
+      s3 = s3.add(s3.rearrange(swap));
+    }
+    into[0] = s0.lane(0);
+    into[1] = s1.lane(0);
+    into[2] = s2.lane(0);
+    into[3] = s3.lane(0);
   }
 
   private static float manhattanOf(float[] a, int ao, float[] b, int bo, int d) {
@@ -223,7 +258,10 @@ final class VectorKernels implements DistanceKernels {
     for (int end = d - LANES; i <= end; i += LANES) {
       sums = sums.add(fromArray(SPECIES, a, ao + i).sub(fromArray(SPECIES, b, bo + i)).abs());
     }
-    float sum = sums.reduceLanes(VectorOperators.ADD);
+    for (VectorShuffle<Float> swap : BUTTERFLY) {
+      sums = sums.add(sums.rearrange(swap));
+    }
+    float sum = sums.lane(0);
     for (; i < d; i++) {
       sum += Math.abs(a[ao + i] - b[bo + i]);
     }
@@ -251,10 +289,16 @@ final class VectorKernels implements DistanceKernels {
       s2 = s2.add(x.sub(fromArray(SPECIES, b2, o2 + i)).abs());
       s3 = s3.add(x.sub(fromArray(SPECIES, b3, o3 + i)).abs());
     }
-    into[0] = s0.reduceLanes(VectorOperators.ADD);
-    into[1] = s1.reduceLanes(VectorOperators.ADD);
-    into[2] = s2.reduceLanes(VectorOperators.ADD);
-    into[3] = s3.reduceLanes(VectorOperators.ADD);
+    for (VectorShuffle<Float> swap : BUTTERFLY) {
+      s0 = s0.add(s0.rearrange(swap));
+      s1 = s1.add(s1.rearrange(swap));
+      s2 = s2.add(s2.rearrange(swap));
+      s3 = s3.add(s3.rearrange(swap));
+    }
+    into[0] = s0.lane(0);
+    into[1] = s1.lane(0);
+    into[2] = s2.lane(0);
+    into[3] = s3.lane(0);
   }
 
   /**

@@ -8,10 +8,4 @@ class VectorExactScanTest implements ExactScanContract {
   public DistanceKernels kernels() {
     return new VectorKernels();
   }
-
-  @Override
-  public boolean reproducible() {
-    // Lanes are added up in an order that the compiler chooses.
-    return false;
-  }
 }

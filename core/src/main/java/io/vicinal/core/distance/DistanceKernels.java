@@ -8,7 +8,8 @@ package io.vicinal.core.distance;
  * of floats are accumulated in float32 in an order of the implementation's choice: results of two
  * implementations differ by rounding (relative error about {@code d · 2⁻²⁴} at worst) and rank
  * vectors alike where the exact distances differ by more than that. Infinities and NaN come out as
- * IEEE 754 has them. Products of codes are exact.
+ * IEEE 754 has them. One implementation always returns the same bits for the same vectors, whether
+ * or not it is compiled. Products of codes are exact.
  *
  * <p>Implementations have no state; every method may be called by any thread.
  */

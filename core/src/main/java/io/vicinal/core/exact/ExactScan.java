@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * computed pair by pair, as there. That is few more than k rows a query where the nearest are not
  * about as far as all others by the measure of float32; where they are, it takes as long as there.
  * Euclidean scores are of vectors less a centre, so that this does not happen only because all are
- * far from the origin. (Where the kernels add up lanes in another order once they are compiled, as
- * on Java 25, last bits differ as they do between two searches there.)
+ * far from the origin.
  *
  * <p>Threads take blocks of rows that stay in the second-level cache while all queries pass by. A
  * row is read once for a batch of queries.

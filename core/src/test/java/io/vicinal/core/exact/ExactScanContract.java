@@ -36,9 +36,6 @@ public interface ExactScanContract {
   /** The kernels under test. */
   DistanceKernels kernels();
 
-  /** Whether these give the same bits for the same vectors, compiled or not. */
-  boolean reproducible();
-
   static Stream<Arguments> shapes() {
     return Arrays.stream(Metric.values())
         .flatMap(metric ->
@@ -200,25 +197,12 @@ public interface ExactScanContract {
     String about = "%s, seed %d".formatted(vectors.metric().metric(), SEED);
     assertThat(found.distanceComputations()).as(about).isEqualTo(sorted.length);
     assertThat(found.plan()).isEqualTo(SearchPlan.EXACT_SCAN);
-    if (reproducible()) {
-      assertThat(found.ordinals()).as(about).isEqualTo(expected.ordinals());
-    }
-    assertThat(found.size()).as(about).isEqualTo(expected.size());
-    assertThat(found.ordinals()).as(about).doesNotHaveDuplicates();
+    assertThat(found.ordinals()).as(about).isEqualTo(expected.ordinals());
     for (int i = 0; i < found.size(); i++) {
-      if (reproducible() || !Float.isFinite(expected.distance(i))) {
-        // Boxed, so that a distance that is no number is like another.
-        assertThat(Float.valueOf(found.distance(i)))
-            .as(about)
-            .isEqualTo(Float.valueOf(expected.distance(i)));
-      } else {
-        float tolerance = 1e-5f * (1 + Math.abs(expected.distance(i)));
-        if (!isPlainlyClose(found.distance(i), expected.distance(i), tolerance)) {
-          assertThat(found.distance(i))
-              .as(about)
-              .isEqualTo(expected.distance(i), within(tolerance));
-        }
-      }
+      // Boxed, so that a distance that is no number is like another.
+      assertThat(Float.valueOf(found.distance(i)))
+          .as(about)
+          .isEqualTo(Float.valueOf(expected.distance(i)));
     }
   }
 

@@ -8,9 +8,4 @@ class ExactScanTest implements ExactScanContract {
   public DistanceKernels kernels() {
     return Kernels.scalar();
   }
-
-  @Override
-  public boolean reproducible() {
-    return true;
-  }
 }
