@@ -55,11 +55,12 @@ final class HotSpotMemory implements IdleMemory.Host {
   }
 
   @Override
-  public long spareBytes() {
-    return Runtime.getRuntime().totalMemory() - dataBytes();
+  public long heapBytes() {
+    return Runtime.getRuntime().totalMemory();
   }
 
-  private long dataBytes() {
+  @Override
+  public long dataBytes() {
     return Stream.of(MemoryPart.values()).mapToLong(budget::used).sum();
   }
 

@@ -28,10 +28,22 @@ public final class IdleMemory {
   /** So much more unused heap is given back even if it took no work to free it, as after a drop. */
   static final long LEAST_BYTES = 32 << 20;
 
+  /**
+   * The collector may grow a tight heap again by itself, until 40 % of the heap is free. Growth up
+   * to this factor is kept unless the node was used. Otherwise an idle node would shrink and grow
+   * in turns for ever.
+   */
+  static final int REGROWTH = 2;
+
   private final Host host;
   private final Predicate<Duration> hasRequests;
   private Duration cpuTime = Duration.ZERO;
-  private long spareAfterShrinking;
+  private long heapAfterShrinking;
+  private long dataAfterShrinking;
+
+  /** Whether a request came, or the node's data changed, since the last shrinking. */
+  private boolean wasUsed;
+
   private boolean hasWorked;
   private boolean isShrinking;
 
@@ -46,8 +58,11 @@ public final class IdleMemory {
   interface Host {
     Duration cpuTime();
 
-    /** The committed heap, less the memory of the node's data. Only its changes count. */
-    long spareBytes();
+    /** The committed heap. */
+    long heapBytes();
+
+    /** The memory of the node's data. */
+    long dataBytes();
 
     /** Has the heap shrink, which may take a few seconds. */
     void startShrinking();
@@ -91,6 +106,7 @@ public final class IdleMemory {
   void step() {
     boolean isBusy = host.cpuTime().minus(cpuTime).compareTo(BUSY) > 0;
     boolean isAsked = hasRequests.test(QUIET);
+    wasUsed |= isAsked || host.dataBytes() != dataAfterShrinking;
     if (isShrinking) {
       // The processor time of this period is the collector's.
       isShrinking = false;
@@ -99,13 +115,25 @@ public final class IdleMemory {
       if (!hasWorked) {
         host.trimNativeHeap();
       }
-      spareAfterShrinking = host.spareBytes();
+      heapAfterShrinking = host.heapBytes();
+      dataAfterShrinking = host.dataBytes();
+      wasUsed = isAsked;
     } else if (isBusy) {
       hasWorked = true;
-    } else if (!isAsked && (hasWorked || host.spareBytes() - spareAfterShrinking >= LEAST_BYTES)) {
+    } else if (!isAsked && hasMemoryToGiveBack()) {
       isShrinking = true;
       host.startShrinking();
     }
     cpuTime = host.cpuTime();
+  }
+
+  private boolean hasMemoryToGiveBack() {
+    long heap = host.heapBytes();
+    if (!wasUsed && heap <= REGROWTH * heapAfterShrinking) {
+      return false;
+    }
+    long grown = heap - heapAfterShrinking;
+    long freed = dataAfterShrinking - host.dataBytes();
+    return hasWorked || grown + freed >= LEAST_BYTES;
   }
 }

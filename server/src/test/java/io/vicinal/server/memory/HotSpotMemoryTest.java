@@ -51,7 +51,7 @@ class HotSpotMemoryTest {
       HotSpotDiagnosticMXBean jvm =
           ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
       System.out.println(
-          (memory.spareBytes() < 150 << 20 ? "shrunk" : "kept")
+          (memory.heapBytes() < 150 << 20 ? "shrunk" : "kept")
               + "; ratio "
               + jvm.getVMOption("MaxHeapFreeRatio").getValue());
     }

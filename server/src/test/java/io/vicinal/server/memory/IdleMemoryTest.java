@@ -46,8 +46,6 @@ class IdleMemoryTest {
 
   @Test
   void keepsItsHeapThroughAShortPauseBetweenSearches() {
-    host.spareBytes = IdleMemory.LEAST_BYTES;
-
     new IdleMemory(host, within -> within.toSeconds() > 20).step();
     assertThat(host.calls).isEmpty();
 
@@ -57,16 +55,65 @@ class IdleMemoryTest {
 
   @Test
   void shrinksWhenDataWasFreedWithoutWork() {
-    host.spareBytes = IdleMemory.LEAST_BYTES - 1;
+    host.dataBytes = 2 * IdleMemory.LEAST_BYTES;
+    shrinkOnce();
+
+    host.dataBytes -= IdleMemory.LEAST_BYTES - 1;
     memory.step();
     assertThat(host.calls).isEmpty();
 
-    host.spareBytes++;
+    host.dataBytes--;
     for (int period = 0; period < 4; period++) {
       memory.step();
     }
 
     assertThat(host.calls).containsExactly("start", "stop", "trim");
+  }
+
+  @Test
+  void keepsWhatTheCollectorTakesBackWhileNobodyUsesTheNode() {
+    shrinkOnce();
+
+    busyPeriod(); // The collector marks a heap that is nearly full, and then grows the heap.
+    host.heapBytes *= IdleMemory.REGROWTH;
+    memory.step();
+    assertThat(host.calls).isEmpty();
+
+    host.heapBytes++;
+    memory.step();
+    assertThat(host.calls).containsExactly("start");
+  }
+
+  @Test
+  void shrinksAgainAfterLightRequestsHaveGrownTheHeap() {
+    shrinkOnce();
+
+    hasRequests = true;
+    host.heapBytes += IdleMemory.LEAST_BYTES;
+    memory.step();
+    hasRequests = false;
+    memory.step();
+
+    assertThat(host.calls).containsExactly("start");
+  }
+
+  @Test
+  void shrinksAgainAfterWorkAsAReplica() {
+    shrinkOnce();
+
+    host.dataBytes++;
+    busyPeriod();
+    memory.step();
+
+    assertThat(host.calls).containsExactly("start");
+  }
+
+  private void shrinkOnce() {
+    busyPeriod();
+    memory.step();
+    memory.step();
+    assertThat(host.calls).containsExactly("start", "stop", "trim");
+    host.calls.clear();
   }
 
   private void busyPeriod() {
@@ -77,7 +124,8 @@ class IdleMemoryTest {
   private static final class FakeHost implements IdleMemory.Host {
     final List<String> calls = new ArrayList<>();
     Duration cpuTime = Duration.ZERO;
-    long spareBytes;
+    long heapBytes = 3 * IdleMemory.LEAST_BYTES;
+    long dataBytes;
 
     @Override
     public Duration cpuTime() {
@@ -85,8 +133,13 @@ class IdleMemoryTest {
     }
 
     @Override
-    public long spareBytes() {
-      return spareBytes;
+    public long heapBytes() {
+      return heapBytes;
+    }
+
+    @Override
+    public long dataBytes() {
+      return dataBytes;
     }
 
     @Override
