@@ -198,6 +198,8 @@ public interface ExactScanContract {
     assertThat(found.distanceComputations()).as(about).isEqualTo(sorted.length);
     assertThat(found.plan()).isEqualTo(SearchPlan.EXACT_SCAN);
     assertThat(found.ordinals()).as(about).isEqualTo(expected.ordinals());
+    assertThat(found.size()).as(about).isEqualTo(expected.size());
+    assertThat(found.ordinals()).as(about).doesNotHaveDuplicates();
     for (int i = 0; i < found.size(); i++) {
       // Boxed, so that a distance that is no number is like another.
       assertThat(Float.valueOf(found.distance(i)))

@@ -89,9 +89,13 @@ class IdleMemoryTest {
     shrinkOnce();
 
     hasRequests = true;
-    host.heapBytes += IdleMemory.LEAST_BYTES;
+    host.heapBytes += IdleMemory.LEAST_BYTES - 1;
     memory.step();
     hasRequests = false;
+    memory.step();
+    assertThat(host.calls).isEmpty();
+
+    host.heapBytes++;
     memory.step();
 
     assertThat(host.calls).containsExactly("start");
