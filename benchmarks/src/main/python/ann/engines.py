@@ -111,7 +111,7 @@ PEERS = {peer.name: peer for peer in (
 
 def pinned(distribution):
     """The version that the file of requirements names."""
-    lines = REQUIREMENTS.read_text(encoding="utf-8").split()
+    lines = REQUIREMENTS.read_text(encoding="utf-8").splitlines()
     return next(line.split("==")[1] for line in lines if line.split("==")[0] == distribution)
 
 

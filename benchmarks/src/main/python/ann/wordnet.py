@@ -1,6 +1,7 @@
 """The definitions of WordNet 3.1, embedded by all-MiniLM-L6-v2, in a fixed random order."""
 
 import collections
+import os
 import pathlib
 import sys
 import zipfile
@@ -74,6 +75,8 @@ def synsets(jar: pathlib.Path) -> list[tuple[str, str]]:
 
 def embed(texts: list[str]) -> Any:
     """Vectors of length 1. The texts of a batch are equally long, so that none needs padding."""
+    # ONNX Runtime otherwise reports its use to its maker.
+    os.environ["ORT_DISABLE_TELEMETRY"] = "1"
     import numpy
     import onnxruntime
     from huggingface_hub import hf_hub_download
