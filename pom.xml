@@ -111,7 +111,8 @@
     <minilm.version>1.24.0-beta34</minilm.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <onnxruntime.version>1.32.0</onnxruntime.version>
+    <!-- Later releases report to their maker, which a library cannot turn off: decision 0080. -->
+    <onnxruntime.version>1.28.0</onnxruntime.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <older.grpc.version>1.53.0</older.grpc.version>
     <older.perfmark.version>0.25.0</older.perfmark.version>
