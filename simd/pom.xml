@@ -57,7 +57,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
-          <!-- Once more as on a processor whose vectors have 128 bits. -->
+          <!-- Once more as on a processor whose vectors have 128 bits. This run is on Java 17,
+               because the compiler cannot hold an incubator module to that release's API. -->
           <execution>
             <id>narrow-vectors</id>
             <phase>test</phase>
@@ -65,6 +66,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <jvm>${vicinal.oldest.java}</jvm>
               <argLine>-Xmx${vicinal.test.heap} -XX:MaxVectorSize=16 ${vicinal.jvm.flags} ${vicinal.test.flags}</argLine>
               <includes>
                 <include>**/VectorKernelsTest.java</include>
