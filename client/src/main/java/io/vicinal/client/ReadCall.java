@@ -129,7 +129,7 @@ final class ReadCall implements AutoCloseable {
   /**
    * {@link FlightStream#next} takes the marker of the stream's end from a queue, and puts it back.
    * An interrupt in between loses the marker, for which {@link FlightStream#close} then waits. In
-   * Arrow 19, only the place of the interrupt shows that this has happened.
+   * Arrow 20, only the place of the interrupt shows that this has happened.
    */
   private static boolean losesTheEnd(RuntimeException failure) {
     return failure.getCause() instanceof InterruptedException interrupt
