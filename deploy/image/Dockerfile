@@ -2,9 +2,9 @@
 #
 #   docker build -f deploy/image/Dockerfile -t vicinal:dev .
 
-FROM debian:12-slim AS build
+FROM debian:13-slim AS build
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates curl openjdk-17-jdk-headless python3 unzip
+ && apt-get install -y --no-install-recommends ca-certificates curl openjdk-25-jdk-headless python3 unzip
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 bin/image --root /image
