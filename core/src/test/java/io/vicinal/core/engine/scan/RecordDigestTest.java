@@ -21,9 +21,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -57,7 +59,10 @@ class RecordDigestTest {
                 .map(EngineFixture::upsert)
                 .toList();
         EngineFixture.apply(growing, entry, upserts, allocator);
-        assertThat(digest(sealed)).isNotEqualTo(digest(growing));
+        // The upserts may change nothing: a boolean key has two values, and old versions lose.
+        assertThat(digest(sealed).equals(digest(growing)))
+            .as("whether the digests are equal")
+            .isEqualTo(records(sealed).equals(records(growing)));
         EngineFixture.apply(sealed, entry, upserts, allocator);
         sealed.checkpoint();
         assertThat(digest(sealed)).isEqualTo(digest(growing));
@@ -94,6 +99,15 @@ class RecordDigestTest {
   private static VectorRecord record(long id, float component, Object value) {
     return VectorRecord.of(RecordId.of(id), "v", DenseVector.of(component))
         .withAttributes(Map.of("a", value));
+  }
+
+  private static Set<VectorRecord> records(CollectionEngine engine) {
+    Set<VectorRecord> records = new HashSet<>();
+    try (PinnedState state = engine.pin();
+        RecordCursor cursor = state.reader().scan(ScanRequest.ALL)) {
+      cursor.forEachRemaining(records::add);
+    }
+    return records;
   }
 
   private static String digest(CollectionEngine engine) {

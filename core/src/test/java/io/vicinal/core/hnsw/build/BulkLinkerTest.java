@@ -60,7 +60,9 @@ class BulkLinkerTest {
   @ParameterizedTest
   @EnumSource(names = {"COSINE", "DOT", "MANHATTAN"})
   void findsTheNearestByEachMetric(Metric metric) {
-    assertThat(recall(linked(metric, source.next(ROWS)), source.next(100)))
+    // The largest inner products of a query can lie in another cluster than the query itself.
+    int ef = metric == Metric.DOT ? 3 * EF : EF;
+    assertThat(recall(linked(metric, source.next(ROWS)), source.next(100), ef))
         .as("recall, seed %d", SEED)
         .isGreaterThan(0.95);
   }
@@ -392,9 +394,13 @@ class BulkLinkerTest {
   }
 
   private static double recall(HnswIndex index, float[][] queries) {
+    return recall(index, queries, EF);
+  }
+
+  private static double recall(HnswIndex index, float[][] queries, int ef) {
     double sum = 0;
     for (float[] query : queries) {
-      IndexResult found = index.search(query, K, EF, null, SearchPlan.GRAPH_WALK);
+      IndexResult found = index.search(query, K, ef, null, SearchPlan.GRAPH_WALK);
       sum += HnswFixture.recall(found, index.exact().nearest(query, K, null));
     }
     return sum / queries.length;
