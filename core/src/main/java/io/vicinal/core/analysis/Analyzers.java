@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.lucene.analysis.Analyzer;
-import org.apache.lucene.analysis.LowerCaseFilter;
 import org.apache.lucene.analysis.Tokenizer;
 import org.apache.lucene.analysis.ar.ArabicAnalyzer;
 import org.apache.lucene.analysis.bg.BulgarianAnalyzer;
@@ -102,7 +101,7 @@ final class Analyzers {
       @Override
       protected TokenStreamComponents createComponents(String field) {
         Tokenizer grams = new NGramTokenizer(characters, characters);
-        return new TokenStreamComponents(grams, new LowerCaseFilter(grams));
+        return new TokenStreamComponents(grams, new StableLowerCaseFilter(grams));
       }
     };
   }

@@ -3,6 +3,7 @@ package io.vicinal.core.analysis;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextNormalization;
 import io.vicinal.api.internal.rules.TextAnalysis;
+import io.vicinal.api.internal.text.Unicode13;
 import java.text.Normalizer;
 import java.util.EnumSet;
 import java.util.Map;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each character the form in which an analyzer gets it: Unicode's form NFKC, except where
- * that form would join or split words. Thread safe.
+ * that form would join or split words. A character that {@link Unicode13} lacks stays as it is.
+ * Thread safe.
  */
 final class CharacterForms {
   private static final Map<TextAnalysis, CharacterForms> MADE = new ConcurrentHashMap<>();
@@ -66,7 +68,7 @@ final class CharacterForms {
 
   /** Whether a character may be composed with the one before it. */
   static boolean combines(int character) {
-    if (character < 0x300) {
+    if (character < 0x300 || !Unicode13.has(character)) {
       return false;
     }
     int type = Character.getType(character);
@@ -96,7 +98,8 @@ final class CharacterForms {
   }
 
   private static boolean isOfWord(int character) {
-    return Character.isLetterOrDigit(character) || combines(character);
+    return (Character.isLetterOrDigit(character) && Unicode13.has(character))
+        || combines(character);
   }
 
   private @Nullable String[] page(int number) {
@@ -112,6 +115,9 @@ final class CharacterForms {
   }
 
   private @Nullable String replacement(String cluster) {
+    if (!Unicode13.has(cluster.codePointAt(0))) {
+      return null;
+    }
     String form = compatible(cluster);
     if (analysis.normalization() == TextNormalization.UNACCENT) {
       form = unaccented(form);

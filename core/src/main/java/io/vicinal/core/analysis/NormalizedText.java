@@ -1,5 +1,6 @@
 package io.vicinal.core.analysis;
 
+import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextNormalization;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import java.util.Arrays;
@@ -29,6 +30,11 @@ final class NormalizedText {
   }
 
   static NormalizedText of(String stored, TextAnalysis analysis) {
+    boolean isThai = analysis.analyzer() == TextAnalyzer.THAI;
+    return normalize(isThai ? StableWordBreaks.mask(stored) : stored, analysis);
+  }
+
+  private static NormalizedText normalize(String stored, TextAnalysis analysis) {
     Ranges replacements = new Ranges();
     Ranges sources = new Ranges();
     if (analysis.normalization() == TextNormalization.NONE) {
