@@ -7,13 +7,16 @@ import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProtocolSimulationTest {
   @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES) // The full run simulates 20,000 histories.
   void nothingIsLostAndNoGarbageRemains() {
     assertThatCode(
             () -> simulate(EnumSet.allOf(Rule.class), Seed.ofRun().value(), Sample.of(100, 20_000)))
