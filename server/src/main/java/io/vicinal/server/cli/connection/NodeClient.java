@@ -182,7 +182,8 @@ public final class NodeClient {
               + node
               + " ("
               + e.getMessage()
-              + "); see docs/operations/security.md",
+              + "); if the node's certificate is not trusted, add ?authorities=FILE to --node;"
+              + " see docs/operations/security.md",
           e);
     } catch (IOException e) {
       throw unanswered(request, e.getMessage(), e);
