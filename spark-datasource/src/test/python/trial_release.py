@@ -1,5 +1,8 @@
 """What the one jar does on the release of Spark that is installed: `bin/torture spark --pyspark`."""
 
+import json
+import urllib.request
+
 import pytest
 
 from releases import RELEASE, needs_nearest_by
@@ -30,6 +33,21 @@ def test_lists_and_reads(spark, node, table):
     assert rows(spark, f"SELECT * FROM {table} WHERE id = 7") == [(7, [7.0, 0.0], 1)]
     assert rows(spark, f"SELECT count(*), max(id) FROM {table} WHERE n = 0") == [(50, 98)]
     assert spark.read.format("vicinal").options(uri=node, collection="line").load().count() == 100
+
+
+@pytest.mark.skipif(RELEASE >= (4, 1), reason="this release has the type TIME")
+def test_reads_a_time_as_nanoseconds(spark, supervised_node):
+    def post(path, body):
+        url = f"{supervised_node.rest}/v1/collections{path}"
+        headers = {"Content-Type": "application/json"}
+        urllib.request.urlopen(urllib.request.Request(url, json.dumps(body).encode(), headers)).close()
+
+    post("", {"name": "shops", "vectors": {"v": {"dimension": 1, "metric": "dot"}},
+              "attributes": {"opens": "time"}})
+    post("/shops/records",
+         {"records": [{"id": 1, "vectors": {"v": [1]}, "attributes": {"opens": "00:00:02"}}]})
+
+    assert rows(spark, "SELECT opens FROM vec.shops") == [(2_000_000_000,)]
 
 
 def test_says_that_the_rest_port_is_the_wrong_one(spark, supervised_node):

@@ -1,5 +1,6 @@
 package io.vicinal.spark.columns;
 
+import io.vicinal.spark.interop.Spark41;
 import java.util.Arrays;
 import java.util.Map;
 import org.apache.arrow.vector.BigIntVector;
@@ -81,15 +82,19 @@ final class BatchTypes {
           && decimals.getScale() <= decimal.scale()
           && decimals.getPrecision() - decimals.getScale() <= decimal.precision() - decimal.scale();
     }
+    if (vector instanceof TimeMicroVector && type.equals(Spark41.timeType())) {
+      // A release of Spark without the type TIME shows such a column as bigint.
+      return true;
+    }
     return SCALARS.getOrDefault(type, ofOther(type)).isInstance(vector);
   }
 
-  /** By their names, since not all releases of Spark have these types. The rest are texts. */
+  /** By its name, since not all releases of Spark have the type variant. The rest are texts. */
   private static Class<? extends ValueVector> ofOther(DataType type) {
     if (type.typeName().equals("variant")) {
       return StructVector.class;
     }
-    return type.typeName().startsWith("time") ? TimeMicroVector.class : VarCharVector.class;
+    return Spark41.isTime(type) ? TimeMicroVector.class : VarCharVector.class;
   }
 
   private static boolean isFloat(DataType type) {
