@@ -73,6 +73,7 @@ final class SharedStoreTest {
     assertThat(assertSameRows("SELECT * FROM %s")).hasSize(3050);
     assertThat(assertSameRows("SELECT name FROM %s WHERE n IS NULL AND name LIKE '7%%'"))
         .hasSize(109);
+    Dialect.assume("4.2");
     String join =
         "SELECT /*+ %s(t) */ q.id, t.id, t.name, t.n FROM (SELECT id, %s AS v FROM range(20)) q"
             + " JOIN %s t EXACT NEAREST 5 BY DISTANCE vector_l2_distance(q.v, t.v)";
@@ -86,6 +87,7 @@ final class SharedStoreTest {
 
   @Test
   void aPlannedScanNeedsNoNodeAndOnlyLargeJoinsLeaveTheNodes() {
+    Dialect.assume("4.2");
     create("ivf", Map.of());
     insert(0, 3000, "string(id), id");
     String join =

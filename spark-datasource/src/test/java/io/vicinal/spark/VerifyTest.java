@@ -122,9 +122,10 @@ final class VerifyTest {
             + " place STRUCT<a: INT, b: STRING>, sizes MAP<STRING, ARRAY<INT>>, ok BOOLEAN,"
             + " x DOUBLE, at TIMESTAMP) TBLPROPERTIES ('primary-key' = 'doc,part',"
             + " 'vector.v.dimension' = '2', 'vector.v.precision' = 'float16')");
+    // The optimizer of Spark 4.0 fails on a constant CHAR beside this map.
     String source =
-        "SELECT 'd' AS doc, id AS part, array(0.1, id) AS v, 'a' AS code, 1.005 AS price,"
-            + " named_struct('b', '', 'a', id) AS place,"
+        "SELECT 'd' AS doc, id AS part, array(0.1, id) AS v, IF(id < 0, '', 'a') AS code,"
+            + " 1.005 AS price, named_struct('b', '', 'a', id) AS place,"
             + " map('k', array(1, NULL), 'l', NULL) AS sizes, true AS ok, double('NaN') AS x,"
             + " date'2024-01-01' AS at FROM range(3)";
     session.sql("INSERT INTO vec." + target + " BY NAME " + source);
