@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.internal.rules.TextAnalysis;
+import io.vicinal.api.internal.text.Unicode13;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -181,7 +182,8 @@ public final class Tokens {
   }
 
   private static boolean endsInLetter(String text) {
-    return Character.isAlphabetic(text.codePointBefore(text.length()));
+    int last = text.codePointBefore(text.length());
+    return Character.isAlphabetic(last) && Unicode13.has(last);
   }
 
   /** Whether the terms of an analyzer are stems, which may be shorter than their words. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.internal.rules.TextAnalysis;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,5 +48,12 @@ class JavaReleasesTest {
     assertThat(Tokens.of(TextAnalysis.find(label).orElseThrow(), text))
         .extracting(Tokens.Token::term)
         .containsExactly(expected.split(" "));
+  }
+
+  @Test
+  void aLetterOfUnicode14EndsNoUnfinishedWord() {
+    TextAnalysis analysis = TextAnalysis.find("standard").orElseThrow();
+
+    assertThat(Tokens.unfinishedWord(analysis, "cat\u0870")).isEmpty();
   }
 }

@@ -83,7 +83,8 @@ final class BatchTypes {
           && decimals.getPrecision() - decimals.getScale() <= decimal.precision() - decimal.scale();
     }
     if (vector instanceof TimeMicroVector && type.equals(Spark41.timeType())) {
-      // A release of Spark without the type TIME shows such a column as bigint.
+      // A release of Spark without the type TIME shows such a column as bigint. It therefore
+      // cannot notice that an int64 column has become a time.
       return true;
     }
     return SCALARS.getOrDefault(type, ofOther(type)).isInstance(vector);
