@@ -89,9 +89,11 @@ final class CatalogStatementsTest {
       assertThat(spark.rows("SELECT id FROM retaining.first")).hasToString("[[1]]");
       assertThat(spark.rows("SELECT id FROM retaining.t")).hasToString("[[2]]");
       spark.sql("DROP TABLE retaining.t PURGE");
-      assertThat(spark.rows("CALL retaining.system.list_dropped()")).isEmpty();
+      assertThat(spark.rows("SELECT * " + listing)).isEmpty();
       assertThatThrownBy(() -> spark.sql("CALL retaining.system.undrop('t')"))
           .hasMessageContaining("no dropped collection 't'");
+      String byNumber = "SELECT * FROM vicinal_call('retaining.system.undrop', 't', id => 7)";
+      assertThatThrownBy(() -> spark.rows(byNumber)).hasMessageContaining("no dropped collection");
     }
   }
 

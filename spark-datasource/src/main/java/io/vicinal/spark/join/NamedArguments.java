@@ -82,6 +82,10 @@ public final class NamedArguments {
       return Optional.empty();
     }
     if (!(type instanceof MapType)) {
+      // CALL also takes a whole number for a string, such as the id of a dropped collection.
+      if (List.of(DataTypes.IntegerType, DataTypes.LongType).contains(value.dataType())) {
+        given.put(name, cast(value, type));
+      }
       return constant(name, UTF8String.class, "a string").map(Object.class::cast);
     }
     if (value.dataType() instanceof MapType) {
