@@ -1,7 +1,5 @@
 package io.vicinal.api.filter;
 
-import io.vicinal.api.internal.text.Unicode13;
-
 /**
  * Maps text as SQL's {@code lower} and {@code upper} do: each code point to one other, by the
  * simple case mappings of Unicode 13, whatever the locale and the neighbouring letters.
@@ -21,6 +19,17 @@ public enum LetterCase {
 
   private int map(int letter) {
     int mapped = this == LOWER ? Character.toLowerCase(letter) : Character.toUpperCase(letter);
-    return Unicode13.has(letter) && Unicode13.has(mapped) ? mapped : letter;
+    return isNewer(Math.max(letter, mapped)) ? letter : mapped;
+  }
+
+  /** Java 17 lacks these letters. Replicas must agree on a filter, whichever Java each runs on. */
+  private static boolean isNewer(int letter) {
+    return letter == 0x1C8A
+        || letter == 0x2C5F
+        || letter == 0xA7C1
+        || (letter >= 0xA7CB && letter <= 0xA7F4)
+        || (letter >= 0x10570 && letter <= 0x105BF)
+        || (letter >= 0x10D40 && letter <= 0x10D8F)
+        || (letter >= 0x16EA0 && letter <= 0x16EDF);
   }
 }
