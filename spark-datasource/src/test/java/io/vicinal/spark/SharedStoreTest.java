@@ -87,17 +87,18 @@ final class SharedStoreTest {
 
   @Test
   void aPlannedScanNeedsNoNodeAndOnlyLargeJoinsLeaveTheNodes() {
-    Dialect.assume("4.2");
     create("ivf", Map.of());
     insert(0, 3000, "string(id), id");
     String join =
         "SELECT t.id FROM (SELECT %s AS v FROM range(%d)) q JOIN %s t APPROX NEAREST 1 BY DISTANCE"
             + " vector_l2_distance(q.v, t.v)";
-    assertThat(SparkFixture.plan(spark.sql(join.formatted(vector("id"), 10, direct))))
-        .doesNotContain("segments of");
-    assertThat(keys()).isEmpty();
-    assertThat(SparkFixture.plan(spark.sql(join.formatted(vector("id"), 100_000, direct))))
-        .doesNotContain("strategy: probe");
+    if (Dialect.has("4.2")) {
+      assertThat(SparkFixture.plan(spark.sql(join.formatted(vector("id"), 10, direct))))
+          .doesNotContain("segments of");
+      assertThat(keys()).isEmpty();
+      assertThat(SparkFixture.plan(spark.sql(join.formatted(vector("id"), 100_000, direct))))
+          .doesNotContain("strategy: probe");
+    }
     Dataset<Row> planned = spark.sql("SELECT id, title FROM " + direct);
     assertThat(SparkFixture.plan(planned)).contains("from the shared store");
     JavaRDD<Row> tasks = planned.javaRDD();

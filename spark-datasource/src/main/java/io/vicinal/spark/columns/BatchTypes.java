@@ -82,20 +82,17 @@ final class BatchTypes {
           && decimals.getScale() <= decimal.scale()
           && decimals.getPrecision() - decimals.getScale() <= decimal.precision() - decimal.scale();
     }
-    if (vector instanceof TimeMicroVector && type.equals(Spark41.timeType())) {
+    if (vector instanceof TimeMicroVector) {
       // A release of Spark without the type TIME shows such a column as bigint. It therefore
       // cannot notice that an int64 column has become a time.
-      return true;
+      return Spark41.isTime(type) || type.equals(Spark41.timeType());
     }
     return SCALARS.getOrDefault(type, ofOther(type)).isInstance(vector);
   }
 
   /** By its name, since not all releases of Spark have the type variant. The rest are texts. */
   private static Class<? extends ValueVector> ofOther(DataType type) {
-    if (type.typeName().equals("variant")) {
-      return StructVector.class;
-    }
-    return Spark41.isTime(type) ? TimeMicroVector.class : VarCharVector.class;
+    return type.typeName().equals("variant") ? StructVector.class : VarCharVector.class;
   }
 
   private static boolean isFloat(DataType type) {
