@@ -1,5 +1,3 @@
-package io.vicinal.benchmarks;
-
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
