@@ -80,9 +80,10 @@ public final class BackfillMeasurement {
   private String run(String name, int rows, boolean isPaced) {
     double start = idleCpuSeconds();
     load(name, rows);
+    // A load that nobody searches puts off merges. Searches start them, and they are its cost.
+    searchForAWhile(name, rows);
     double load = idleCpuSeconds() - start;
-    long baselineEnd = System.nanoTime() + TimeUnit.SECONDS.toNanos(5 + rows / 20_000);
-    double before = searchRate(name, () -> System.nanoTime() - baselineEnd > 0);
+    double before = searchForAWhile(name, rows);
     start = idleCpuSeconds();
     long began = System.nanoTime();
     CompletableFuture<Long> filled = CompletableFuture.supplyAsync(() -> backfill(name, isPaced));
@@ -142,6 +143,12 @@ public final class BackfillMeasurement {
     public int count(String text) {
       return text.length();
     }
+  }
+
+  /** Returns the rate of the searches. */
+  private double searchForAWhile(String name, int rows) {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5 + rows / 20_000);
+    return searchRate(name, () -> System.nanoTime() - end > 0);
   }
 
   private double searchRate(String name, BooleanSupplier hasEnded) {
