@@ -30,7 +30,7 @@ def parser() -> commandline.Parser:
 def main() -> None:
     settings = parser().parse_args()
     environment.enter("rerank")
-    for distribution in ("pyarrow", "pandas"):
+    for distribution in ("pyarrow", "pandas", "tantivy"):
         environment.install(distribution)
     sys.path.append(str(kernels.ROOT / "python" / "src"))
     from rerank import rankings  # It needs the virtual environment.
