@@ -56,7 +56,8 @@ def test_the_oldest_python_passes_the_tests_of_the_client(tmp_path):
     python = tmp_path / "venv/bin/python"
     packages = [f"{PACKAGE}[pandas,polars,langchain]", "duckdb", "opentelemetry-api", "pytest"]
     run(python, "-m", "pip", "install", "--no-compile", *packages, cwd=tmp_path)
-    others = ["-k", "not (slow or spark)", "--ignore-glob=*_compatibility.py"]
+    ignored = ["--ignore-glob=*_compatibility.py", "--ignore-glob=*_spark*.py"]
+    others = ["-k", "not (slow or spark or without_the_jar)", *ignored]
     run(python, "-m", "pytest", "-p", "no:cacheprovider", *others, "python/tests", cwd=ROOT)
 
 

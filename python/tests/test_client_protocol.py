@@ -34,8 +34,8 @@ def output(*command, **environment):
     return ", ".join(done.stdout.splitlines())
 
 
-def java_tour(class_path, uri, name):
-    return output(*JAVA, "-cp", class_path, TOURS / "Tour.java", uri, name)
+def java_tour(class_path, uri, name, *flags):
+    return output(*JAVA, *flags, "-cp", class_path, TOURS / "Tour.java", uri, name)
 
 
 def python_tour(checkout, uri, name):
@@ -102,4 +102,7 @@ def test_a_released_java_client_works(release, node, name, tmp_path):
     classes = tmp_path / "classes"
     output("javac", "-parameters", "-proc:none", "-cp", libraries, "-d", classes, f"@{sources}")
 
-    assert java_tour(f"{classes}:{libraries}", node.uri, name) == JAVA_FINDS
+    # The libraries are today's. Their Netty turns Unsafe off on Java 25, and older clients do not
+    # turn it on again.
+    unsafe = "-Dio.netty.noUnsafe=false"
+    assert java_tour(f"{classes}:{libraries}", node.uri, name, unsafe) == JAVA_FINDS
