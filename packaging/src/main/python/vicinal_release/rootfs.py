@@ -89,6 +89,9 @@ def _link_java(jdk: Path, runtime: Path) -> None:
     _run(
         jdk / "bin/jlink", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC",
         "--add-modules", ",".join(JAVA_MODULES), f"--add-options={JAVA_OPTIONS}",
+        # In JDK 25, this plugin writes a class that differs from run to run. Without the plugin,
+        # a JVM needs about 0.15 s longer to start.
+        "--disable-plugin=system-modules",
         "--include-locales=en,th", "--no-header-files", "--no-man-pages", "--output", runtime)
     # Debian keeps its current authorities outside of the JDK's modules.
     shutil.copyfile(jdk / "lib/security/cacerts", runtime / "lib/security/cacerts")
