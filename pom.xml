@@ -91,6 +91,7 @@
     <gcs.version>2.82.0</gcs.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <grpc.version>1.86.0</grpc.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hadoop.version>3.5.0</hadoop.version>
     <jackson.version>2.23.1</jackson.version>
     <japicmp.version>1.1.0</japicmp.version>
@@ -457,6 +458,12 @@
         <groupId>org.apache.avro</groupId>
         <artifactId>avro</artifactId>
         <version>${avro.version}</version>
+      </dependency>
+      <!-- Its caches cost the jars of the connectors nothing, since gRPC needs Guava anyway. -->
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

@@ -1,6 +1,7 @@
 package io.vicinal.client;
 
-import io.vicinal.api.internal.size.LruCache;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,7 +12,8 @@ final class NodeWarnings {
   private static final Logger logger = LoggerFactory.getLogger(NodeWarnings.class);
 
   /** The minute in which each recent warning was last logged. */
-  private static final LruCache<String, Long> LOGGED = new LruCache<>(1024);
+  private static final Cache<String, Long> LOGGED =
+      CacheBuilder.newBuilder().maximumSize(1024).build();
 
   private NodeWarnings() {}
 
@@ -22,9 +24,8 @@ final class NodeWarnings {
     }
   }
 
-  private static synchronized boolean isFirstIn(long minute, String warning) {
-    Long last = LOGGED.get(warning);
-    LOGGED.put(warning, minute);
+  private static boolean isFirstIn(long minute, String warning) {
+    Long last = LOGGED.asMap().put(warning, minute);
     return last == null || last != minute;
   }
 }

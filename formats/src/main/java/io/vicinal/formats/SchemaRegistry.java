@@ -1,10 +1,11 @@
 package io.vicinal.formats;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.size.LruCache;
 import io.vicinal.formats.encoding.AvroValues;
 import io.vicinal.formats.encoding.ConnectJson;
 import io.vicinal.formats.encoding.Datum;
@@ -47,7 +48,8 @@ final class SchemaRegistry {
   }
 
   private final RegistryClient client;
-  private final LruCache<SchemaId, Reader> readers = new LruCache<>(KEPT_SCHEMAS);
+  private final Cache<SchemaId, Reader> readers =
+      CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(KEPT_SCHEMAS).build();
 
   SchemaRegistry(RegistryOptions options) {
     this.client = new RegistryClient(options);
@@ -59,7 +61,7 @@ final class SchemaRegistry {
     ByteBuffer payload = ByteBuffer.wrap(bytes);
     ByteBuffer frame = header == null ? payload : ByteBuffer.wrap(header);
     SchemaId id = SchemaId.read(frame, message.topic(), part);
-    Reader reader = readers.get(id);
+    Reader reader = readers.getIfPresent(id);
     return (reader != null ? reader : fetch(id)).read(frame, payload);
   }
 

@@ -1,8 +1,11 @@
 package io.vicinal.cluster.search;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.RemovalNotification;
+import com.google.common.primitives.Ints;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.SearchRequest;
-import io.vicinal.api.internal.size.LruCache;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.QueryShare;
@@ -10,6 +13,7 @@ import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Predicate;
@@ -33,10 +37,12 @@ public final class SearchCache {
 
   private final long limit;
   private final Reservation charged;
-  private final LruCache<Key, Answer> answers;
+  private final Cache<Key, Answer> answers;
   private final AtomicIntegerArray seen = new AtomicIntegerArray(REMEMBERED);
   private long hits;
   private long misses;
+  private long evictions;
+  private long bytes;
 
   /** A search of a replica. Its hash is computed once, and outside of the lock. */
   static final class Key {
@@ -75,7 +81,14 @@ public final class SearchCache {
   public SearchCache(long limit, MemoryBudget budget) {
     this.charged = budget.charge(MemoryPart.CACHES, 0);
     this.limit = limit;
-    this.answers = new LruCache<>(limit, (key, answer) -> answer.bytes());
+    // With one segment, the limit and the order of eviction hold for the cache as a whole.
+    this.answers =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(limit)
+            .<Key, Answer>weigher((key, answer) -> Ints.saturatedCast(answer.bytes()))
+            .removalListener(this::removed)
+            .build();
   }
 
   /**
@@ -93,14 +106,14 @@ public final class SearchCache {
   }
 
   synchronized Optional<Hits> find(Key key, long version) {
-    Answer answer = answers.get(key);
+    Answer answer = answers.getIfPresent(key);
     if (answer != null && answer.version() == version) {
       hits++;
       return Optional.of(answer.hits());
     }
     if (answer != null && answer.version() < version) {
-      answers.remove(key);
-      charged.set(answers.weight());
+      answers.invalidate(key);
+      charged.set(bytes);
     }
     misses++;
     return Optional.empty();
@@ -119,18 +132,27 @@ public final class SearchCache {
   }
 
   synchronized void keep(Key key, Answer answer) {
+    bytes += answer.bytes();
     answers.put(key, answer);
-    charged.set(answers.weight());
+    charged.set(bytes);
   }
 
   /** Frees the answers of a replica that was closed or altered. */
   synchronized void forget(Predicate<Object> isOfReplica) {
-    answers.removeIf(key -> isOfReplica.test(key.replica));
-    charged.set(answers.weight());
+    answers.asMap().keySet().removeIf(key -> isOfReplica.test(key.replica));
+    charged.set(bytes);
+  }
+
+  /** The cache calls this before the method that removed an answer returns. */
+  private synchronized void removed(RemovalNotification<Key, Answer> removal) {
+    bytes -= Objects.requireNonNull(removal.getValue()).bytes();
+    if (removal.wasEvicted()) {
+      evictions++;
+    }
   }
 
   /** Counts since the start, and the present size. */
   public synchronized CacheUse use() {
-    return new CacheUse(hits, misses, answers.evictions(), answers.weight());
+    return new CacheUse(hits, misses, evictions, bytes);
   }
 }

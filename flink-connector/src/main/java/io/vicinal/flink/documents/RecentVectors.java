@@ -1,6 +1,8 @@
 package io.vicinal.flink.documents;
 
-import io.vicinal.api.internal.size.LruCache;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.primitives.Ints;
 import java.util.Optional;
 
 /**
@@ -11,19 +13,23 @@ final class RecentVectors {
   private static final long MAX_BYTES = 16 << 20;
   private static final int ENTRY_BYTES = 96;
 
-  private final LruCache<String, float[]> byText = new LruCache<>(MAX_BYTES, RecentVectors::bytes);
+  private final Cache<String, float[]> byText =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumWeight(MAX_BYTES)
+          .weigher(RecentVectors::bytes)
+          .build();
 
   Optional<float[]> find(String text) {
-    return Optional.ofNullable(byText.get(text));
+    return Optional.ofNullable(byText.getIfPresent(text));
   }
 
   void add(String text, float[] vector) {
     byText.put(text, vector);
   }
 
-  private static long bytes(String text, float[] vector) {
-    return ENTRY_BYTES
-        + (long) Character.BYTES * text.length()
-        + (long) Float.BYTES * vector.length;
+  private static int bytes(String text, float[] vector) {
+    return Ints.saturatedCast(
+        ENTRY_BYTES + (long) Character.BYTES * text.length() + (long) Float.BYTES * vector.length);
   }
 }

@@ -1,7 +1,8 @@
 package io.vicinal.api.internal.model;
 
-import io.vicinal.api.internal.size.LruCache;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Remembers the fields that a warning was logged for. It keeps only the most recently used ones, so
@@ -10,7 +11,7 @@ import java.util.List;
 public final class ReportedFields {
   static final int CAPACITY = 1024;
 
-  private final LruCache<List<String>, Boolean> recent = new LruCache<>(CAPACITY);
+  private final Map<List<String>, Boolean> recent = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Whether a field is remembered. */
   public synchronized boolean contains(String collection, String field) {
@@ -19,8 +20,10 @@ public final class ReportedFields {
 
   /** Remembers a field, and returns whether it is new. */
   public synchronized boolean add(String collection, String field) {
-    boolean isNew = !contains(collection, field);
-    recent.put(List.of(collection, field), true);
+    boolean isNew = recent.put(List.of(collection, field), true) == null;
+    if (recent.size() > CAPACITY) {
+      recent.remove(recent.keySet().iterator().next());
+    }
     return isNew;
   }
 }
