@@ -1,10 +1,9 @@
 package io.vicinal.api.internal.document;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.model.ReportedFields;
 import io.vicinal.api.internal.rules.ChunkDigest;
 import java.lang.System.Logger.Level;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -13,13 +12,13 @@ import java.util.function.Consumer;
  */
 public final class MissingDigests {
   private static final System.Logger LOG = System.getLogger(MissingDigests.class.getName());
-  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+  private static final ReportedFields REPORTED = new ReportedFields();
 
   private MissingDigests() {}
 
   /** Logs the warning, unless the collection has digests or was reported. */
   static void log(String collection, CollectionSchema schema) {
-    if (!ChunkDigest.hasColumn(schema) && REPORTED.add(collection)) {
+    if (!ChunkDigest.hasColumn(schema) && REPORTED.add(collection, ChunkDigest.COLUMN)) {
       LOG.log(Level.WARNING, warning(collection, schema));
     }
   }
@@ -27,7 +26,7 @@ public final class MissingDigests {
   /** Tells the user of a command, whose later batches then log nothing. */
   public static void report(String collection, CollectionSchema schema, Consumer<String> user) {
     if (!ChunkDigest.hasColumn(schema)) {
-      REPORTED.add(collection);
+      REPORTED.add(collection, ChunkDigest.COLUMN);
       user.accept(warning(collection, schema));
     }
   }

@@ -7,15 +7,13 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.model.ReportedFields;
 import io.vicinal.api.internal.rules.PlaceholderProperty;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.key.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.arrow.vector.BaseVariableWidthVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -33,8 +31,8 @@ import org.slf4j.LoggerFactory;
 final class PlaceholderValidator {
   private static final Logger logger = LoggerFactory.getLogger(PlaceholderValidator.class);
 
-  /** Owners with their columns. Some validators last for one batch, so the process remembers. */
-  private static final Set<List<String>> REPORTED = ConcurrentHashMap.newKeySet();
+  /** Some validators last for one batch, so the process remembers. */
+  private static final ReportedFields REPORTED = new ReportedFields();
 
   private final String owner;
   private final boolean refuses;
@@ -103,7 +101,7 @@ final class PlaceholderValidator {
     if (refuses) {
       throw PlaceholderProperty.refusal(text, id, column);
     }
-    if (REPORTED.add(List.of(owner, column))) {
+    if (REPORTED.add(owner, column)) {
       logger.warn(
           "{}: {}, and is stored with it. Give the source table REPLICA IDENTITY FULL, and update"
               + " each such row again. To refuse such records, set the collection's property '{}'"
