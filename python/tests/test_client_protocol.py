@@ -102,7 +102,7 @@ def test_a_released_java_client_works(release, node, name, tmp_path):
     classes = tmp_path / "classes"
     output("javac", "-parameters", "-proc:none", "-cp", libraries, "-d", classes, f"@{sources}")
 
-    # The libraries are today's. Their Netty turns Unsafe off on Java 25, and older clients do not
-    # turn it on again.
-    unsafe = "-Dio.netty.noUnsafe=false"
-    assert java_tour(f"{classes}:{libraries}", node.uri, name, unsafe) == JAVA_FINDS
+    # The libraries are today's. Their Netty turns Unsafe off on Java 25, and the clients before
+    # 0.3.0 do not turn it on again.
+    flags = ["-Dio.netty.noUnsafe=false"] if release in ("0.1.0", "0.2.0") else []
+    assert java_tour(f"{classes}:{libraries}", node.uri, name, *flags) == JAVA_FINDS
