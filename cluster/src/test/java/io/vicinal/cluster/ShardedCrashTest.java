@@ -25,7 +25,7 @@ class ShardedCrashTest {
     int stride = Sample.of(17, 1);
     assertThat(CrashSweep.run(Trial::new, stride, 1))
         .as("states of the disk")
-        .isGreaterThan(300 / stride);
+        .isGreaterThan(Sample.of(100, 300) / stride);
   }
 
   private static final class Trial implements CrashTrial {

@@ -3,8 +3,10 @@ package io.vicinal.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.node.ShardedOptions;
 import java.io.BufferedReader;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardedDiskFullIT {
   private static final ShardedOptions OPTIONS = ShardedOptions.DEFAULT.withThreads(1, 1);
   private static final int LIMIT_KILOBYTES = 1500;
+  private static final CollectionSchema SCHEMA = Points.SCHEMA.withAttributes(Points.TAGS);
+
+  /** With this in each record, few records fill the log. */
+  private static final Map<String, Object> BALLAST = Map.of("tags", List.of("x".repeat(500)));
 
   @Test
   void tellsEveryWriterWhenTheLogCannotBeWrittenAndKeepsWhatWasAcknowledged(@TempDir Path path)
@@ -75,7 +82,7 @@ class ShardedDiskFullIT {
 
     public static void main(String[] args) {
       try (ShardedDatabase database = ShardedDatabase.open(Path.of(args[0]), OPTIONS)) {
-        ShardedCollection points = database.createCollection(Points.spec(1));
+        ShardedCollection points = database.createCollection(Points.spec(1).withSchema(SCHEMA));
         for (long batch = 0; write(points, batch); batch++) {
           System.out.println("acknowledged " + batch);
         }
@@ -87,9 +94,13 @@ class ShardedDiskFullIT {
       }
     }
 
+    private static List<VectorRecord> records(long from, long to) {
+      return Points.points(from, to).stream().map(each -> each.withAttributes(BALLAST)).toList();
+    }
+
     private static boolean write(ShardedCollection points, long batch) {
       try {
-        points.upsert(Points.points(100 * batch, 100 * (batch + 1)));
+        points.upsert(records(100 * batch, 100 * (batch + 1)));
         return true;
       } catch (VicinalException e) {
         System.out.println("failed " + e.code());

@@ -36,6 +36,7 @@ import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.testkit.RecordChange;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import io.vicinal.testkit.history.HistoryRun;
 import java.io.IOException;
@@ -173,7 +174,7 @@ class SpreadClusterIT {
     cluster.node("a").createCollection(new CollectionSpec("h", HistoryRun.schema(), 2));
     new HistoryRun(
             NODES.stream().map(node -> cluster.node(node).collection("h")).toList(), Seed.ofRun())
-        .run(5000);
+        .run(Sample.of(1500, 5000));
   }
 
   /** An answer without its part would be a wrong one. */

@@ -94,7 +94,7 @@ class AddedAttributesCrashTest {
     for (int operations = 1; crashed; operations++) {
       FaultyDirectory disk = loaded.afterPowerFailure(Unsynced.DROPPED, 0);
       crashed = crashesAfter(operations, disk);
-      for (Unsynced unsynced : List.of(Unsynced.DROPPED, Unsynced.KEPT, Unsynced.TORN)) {
+      for (Unsynced unsynced : Unsynced.triedAt(operations)) {
         CollectionSchema schema =
             check(disk.afterPowerFailure(unsynced, operations), List.of(point(1), point(2)));
         assertThat(crashed || !schema.equals(SCHEMA)).as("what returned is durable").isTrue();

@@ -16,7 +16,7 @@ class EmbeddedCrashTest {
   @EnumSource(Workload.class)
   void losesNoAcknowledgedWriteWhereverThePowerFails(Workload workload) {
     assertThat(CrashSweep.run(() -> new EmbeddedCrashTrial(workload), Sample.of(37, 17), 1))
-        .isGreaterThan(Sample.of(27, 60));
+        .isGreaterThan(Sample.of(9, 60));
   }
 
   /** The log is what may tear. */
@@ -25,6 +25,6 @@ class EmbeddedCrashTest {
     int states =
         CrashSweep.run(
             () -> new EmbeddedCrashTrial(Workload.WRITE, TestKeys.under(1)), Sample.of(23, 9), 2);
-    assertThat(states).isGreaterThan(Sample.of(75, 200));
+    assertThat(states).isGreaterThan(Sample.of(20, 200));
   }
 }

@@ -1,5 +1,7 @@
 package io.vicinal.testkit;
 
+import java.util.List;
+
 /**
  * How much a test repeats: in full, unless the system property {@value #PROPERTY} is true, as in
  * {@code bin/test} without {@code --all}.
@@ -14,6 +16,11 @@ public final class Sample {
 
   /** The size of a trial: a few of its repetitions, or all. */
   public static int of(int few, int all) {
+    return Boolean.getBoolean(PROPERTY) ? few : all;
+  }
+
+  /** The cases of a trial: a few of them, or all. */
+  public static <T> List<T> of(List<T> few, List<T> all) {
     return Boolean.getBoolean(PROPERTY) ? few : all;
   }
 

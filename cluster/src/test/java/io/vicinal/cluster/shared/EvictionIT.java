@@ -35,6 +35,7 @@ import io.vicinal.core.backup.Compression;
 import io.vicinal.core.backup.Progress;
 import io.vicinal.core.backup.StoreOwner;
 import io.vicinal.core.directory.VersionFolder;
+import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.collection.LocalCopies;
 import io.vicinal.core.engine.collection.SegmentExchange;
@@ -43,6 +44,7 @@ import io.vicinal.core.io.SmallDisk;
 import io.vicinal.core.remote.SegmentStore;
 import io.vicinal.core.shared.JobFolder;
 import io.vicinal.core.shared.SharedLedger;
+import io.vicinal.testkit.FullRunSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -70,6 +72,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes share a collection whose files do not fit into their caches. */
 class EvictionIT extends EvictingCluster {
@@ -79,9 +83,11 @@ class EvictionIT extends EvictingCluster {
     super(folder);
   }
 
-  @Test
-  void evictedRecordsAreSearchedChangedMergedAndPurged() {
-    encryption = TestKeys.under(1);
+  @ParameterizedTest
+  @CsvSource("false")
+  @FullRunSource("true") // VersionsIT also reads evicted records that are encrypted.
+  void evictedRecordsAreSearchedChangedMergedAndPurged(boolean encrypted) {
+    encryption = encrypted ? TestKeys.under(1) : Encryption.NONE;
     load();
 
     write(ROWS - 100, ROWS + 1500, "second");

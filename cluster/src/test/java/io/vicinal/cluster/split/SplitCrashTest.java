@@ -57,7 +57,7 @@ class SplitCrashTest {
       FaultyDirectory disk = loaded.afterPowerFailure(Unsynced.DROPPED, 0).crashAfter(operations);
       SimulatedReplicatedLogs logs = loadedLogs.restarted();
       crashed = crashesIn(change, disk, logs);
-      for (Unsynced unsynced : List.of(Unsynced.DROPPED, Unsynced.KEPT, Unsynced.TORN)) {
+      for (Unsynced unsynced : Unsynced.triedAt(operations)) {
         try (ShardedDatabase database =
             open(disk.afterPowerFailure(unsynced, operations), logs.restarted())) {
           stages.add(stage.apply(database));

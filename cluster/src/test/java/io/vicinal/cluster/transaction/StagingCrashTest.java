@@ -40,7 +40,7 @@ class StagingCrashTest {
     int stride = Sample.of(3, 1);
     assertThat(CrashSweep.run(() -> new Trial(segments), stride, 1))
         .as("states of the disk")
-        .isGreaterThan(300 / stride);
+        .isGreaterThan(Sample.of(100, 300) / stride);
   }
 
   private static final class Trial implements CrashTrial {

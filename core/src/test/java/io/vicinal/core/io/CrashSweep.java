@@ -2,6 +2,7 @@ package io.vicinal.core.io;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Lets the power fail at one place after the other, and checks every disk that may remain. */
@@ -12,7 +13,8 @@ public final class CrashSweep {
    * Sweeps until a trial lives to its end.
    *
    * @param trials makes a trial for each place
-   * @param stride after how many operations the next place comes; 1 for every one
+   * @param stride after how many operations the next place comes; 1 for every one. A sweep that
+   *     leaves out places tries only the kinds of loss of {@link Unsynced#triedAt}
    * @param seeds how often what a power failure leaves by chance is tried
    * @return how many states of the disk were checked
    */
@@ -23,7 +25,9 @@ public final class CrashSweep {
       FaultyDirectory disk = FaultyDirectory.create().crashAfter(crash);
       CrashTrial trial = trials.get();
       finished = livesToItsEnd(trial, disk);
-      for (Unsynced unsynced : Unsynced.values()) {
+      List<Unsynced> kinds =
+          stride == 1 ? List.of(Unsynced.values()) : Unsynced.triedAt(crash / stride);
+      for (Unsynced unsynced : kinds) {
         for (int seed = 0; seed < (unsynced.isChance() ? seeds : 1); seed++) {
           String where = "crash after " + crash + ", " + unsynced + ", seed " + seed;
           trial.check(disk.afterPowerFailure(unsynced, 1000L * seed + crash), where);

@@ -2,6 +2,7 @@ package io.vicinal.core.io;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.testkit.Sample;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -52,6 +53,15 @@ public final class FaultyDirectory implements StorageDirectory {
     CUT_AT_SECTOR,
     /** Each file ends after a page of 4096 bytes that was written. */
     CUT_AT_PAGE;
+
+    /**
+     * The kinds that a sweep tries at its n-th place. A {@link Sample} tries the loss of everything
+     * at each place, and the other kinds in turn.
+     */
+    public static List<Unsynced> triedAt(int place) {
+      List<Unsynced> all = List.of(values());
+      return Sample.of(List.of(DROPPED, all.get(1 + place % (all.size() - 1))), all);
+    }
 
     /** Whether a seed decides. */
     public boolean isChance() {
