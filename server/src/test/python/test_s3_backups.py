@@ -52,7 +52,7 @@ class Node:
         self.process.kill()
         self.process.wait()
 
-    def ask(self, path: str, body: object = None, method: str = "", fails: bool = False) -> Any:
+    def send(self, path: str, body: object = None, method: str = "") -> tuple[int, str]:
         connection = http.client.HTTPConnection(self.rest, timeout=300)
         connection.request(
             method or ("GET" if body is None else "POST"), path,
@@ -60,7 +60,12 @@ class Node:
         response = connection.getresponse()
         text = response.read().decode()
         connection.close()
-        assert (response.status >= 400) == fails and KEY not in text and SECRET not in text, text
+        assert KEY not in text and SECRET not in text, text
+        return response.status, text
+
+    def ask(self, path: str, body: object = None, method: str = "", fails: bool = False) -> Any:
+        status, text = self.send(path, body, method)
+        assert (status >= 400) == fails, text
         return json.loads(text)
 
     def await_job(self, job: dict[str, Any]) -> Any:
@@ -305,6 +310,8 @@ def test_a_web_identity_gives_credentials_that_no_log_shows(site: Site) -> None:
         [node] = site.start(1, "log.level=trace")
         assert "403 AccessDenied" in node.ask(BACKUPS, fails=True)["detail"]
         token.write_text(WEB_TOKEN)
+        # The AWS SDK remembers a refusal for up to five seconds.
+        wait(lambda: node.send(BACKUPS)[0] == 200)
         node.ask(BACKUPS, {"name": "monday"})
         sts.shutdown()
     issued = re.findall(rb"<(?:AccessKeyId|SecretAccessKey|SessionToken)>([^<]+)", credentials)
