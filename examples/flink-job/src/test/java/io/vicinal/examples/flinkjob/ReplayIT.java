@@ -3,6 +3,7 @@ package io.vicinal.examples.flinkjob;
 import static io.vicinal.examples.flinkjob.GoVulnerabilities.EMBEDDING;
 import static io.vicinal.examples.flinkjob.GoVulnerabilities.SEQUENCE;
 import static io.vicinal.examples.flinkjob.KafkaClients.header;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,6 +30,9 @@ import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Setting;
 import io.vicinal.server.config.Settings;
 import io.vicinal.testkit.SharedData;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,6 +117,7 @@ class ReplayIT {
           replay(log.events().subList(sent, checkpoint.events()), producer, collection);
           sent = checkpoint.events();
           assertRows(collection, checkpoint);
+          await().atMost(Duration.ofMinutes(2)).until(() -> hasLinkedAllRows(node));
           assertSearches(collection, checkpoint, log.queries());
         }
         assertThat(sent).isEqualTo(log.events().size());
@@ -183,6 +188,13 @@ class ReplayIT {
       rows.forEachRemaining(row -> assertThat(row).isEqualTo(unseen.remove(row.id())));
     }
     assertThat(unseen.keySet()).isEmpty();
+  }
+
+  /** Graphs are built behind the writes, and a search scans the rows that are not linked yet. */
+  private static boolean hasLinkedAllRows(Node node) throws IOException {
+    try (InputStream metrics = URI.create(node.restUri() + "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), UTF_8).contains("\nvicinal_unindexed_rows 0.0\n");
+    }
   }
 
   /** By distance and not by id, since entries with the same text tie. */
