@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by bin/test: runs some Java tests of one module. It uses these variables of bin/test:
-#   all   whether trials run at their full length, and not as a sample
+#   all   whether the tests marked `slow` run too, and trials at their full length
 #   seed  of the random tests; empty for their default
 
 # Prints the test classes of a module whose names contain a pattern, as Surefire selects them.
@@ -31,7 +31,7 @@ test_module() {
   local options=(--batch-mode --no-transfer-progress --activate-profiles engines)
   options+=(-pl "$module" -am "-Dtest=$selected" -Dsurefire.failIfNoSpecifiedTests=false)
   options+=(-Denforcer.skip ${seed:+"-Dvicinal.seed=$seed"})
-  $all || options+=(-Dvicinal.sample=true)
+  $all || options+=(-DexcludedGroups=slow -Dvicinal.sample=true)
   if grep -q 'IT$' <<<"$classes"; then
     # These need the packaged jars, so all selected tests run once, after the packaging.
     options+=(-DskipUnitTests verify)
@@ -43,5 +43,9 @@ test_module() {
   MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC -Xms1g -XX:MetaspaceSize=512m} \
     ./mvnw "${options[@]}" 2>&1 | tee "$log" |
     { grep --line-buffered -E '^\[ERROR\]|Tests run:|Compiling [0-9]|BUILD|Total time' || true; }
-  grep -qE 'Tests run: [1-9]' "$log" || refuse "no test of '$module' matches '$pattern'" 2
+  if ! grep -qE 'Tests run: [1-9]' "$log"; then
+    ! $all || refuse "no test of '$module' matches '$pattern'" 2
+    refuse "no quick test of '$module' matches '$pattern'; add --all to run the tests marked slow" 2
+  fi
+  $all || echo "$me: tests marked slow were left out; add --all to run them too"
 }
