@@ -121,7 +121,7 @@ public record FusedRequest(
     return defaultCandidates(k, branches, Optional.empty());
   }
 
-  /** As above, in a search whose candidates may be groups. */
+  /** The default number of candidates for each branch, in a search that may group its hits. */
   public static int defaultCandidates(int k, int branches, Optional<Grouping> grouping) {
     int share = Selection.MAX_K / Math.max(1, branches) / grouping.map(Grouping::size).orElse(1);
     return Math.min(Math.max(1, share), Math.max(DEFAULT_CANDIDATES, k));

@@ -71,7 +71,7 @@ public interface Staging {
   WriteResult commit(WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode);
 
   /**
-   * As above, with {@linkplain TransactionId#properties properties}.
+   * Commits the parts, all or none, with {@linkplain TransactionId#properties properties}.
    *
    * @throws VicinalException also if there are some, unless the collection {@linkplain
    *     VectorCollection#keepsCommitProperties keeps them}

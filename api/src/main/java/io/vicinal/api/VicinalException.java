@@ -17,7 +17,7 @@ public class VicinalException extends RuntimeException {
     this(code, message, null);
   }
 
-  /** As above, caused by another error. */
+  /** An error with a code, a message, and the error that caused it. */
   public VicinalException(ErrorCode code, String message, @Nullable Throwable cause) {
     super(Printable.message(String.valueOf(message)), cause);
     this.code = code;

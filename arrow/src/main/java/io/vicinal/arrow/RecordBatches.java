@@ -109,7 +109,9 @@ public final class RecordBatches {
     return read(batch, row, readId(batch, row));
   }
 
-  /** As above, where the id is at hand: Arrow finds a column by walking a map. */
+  /**
+   * Reads the record in a row whose id is known. That saves Arrow's slow lookup of the id column.
+   */
   public VectorRecord read(VectorSchemaRoot batch, int row, RecordId id) {
     return charged(record(batch, row, id));
   }

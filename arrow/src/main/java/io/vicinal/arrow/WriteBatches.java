@@ -358,7 +358,7 @@ public final class WriteBatches {
                         DELETE)));
   }
 
-  /** As below, for a batch without dictionaries. It is not charged for sparse indexes. */
+  /** Conforms a batch that has no dictionaries. The request is not charged for sparse indexes. */
   public VectorSchemaRoot conform(VectorSchemaRoot source, BufferAllocator allocator) {
     DictionaryProvider none = new DictionaryProvider.MapDictionaryProvider();
     return new BatchConversion(collection, schemas(), source, none, allocator).run();

@@ -257,7 +257,7 @@ final class Connection implements AutoCloseable {
     return attempt(effect, options.retry(), request);
   }
 
-  /** As above, by another policy than that of the connection. */
+  /** Attempts a request as often as the given policy says, instead of the connection's policy. */
   <T> T attempt(Effect effect, RetryPolicy policy, Supplier<T> request) {
     VicinalException reported = null;
     Retries retries = new Retries(policy);

@@ -850,7 +850,7 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   /**
-   * As above, with the first records of each endpoint in an order.
+   * Plans a parallel scan in which each endpoint returns its first records in the given order.
    *
    * @param request has a limit of 1 to {@value FlightScanRequest#MAX_ORDERED}
    */
@@ -858,12 +858,18 @@ public final class RemoteCollection implements VectorCollection {
     return plan(FlightScanRequest.of(name(), request).orderedBy(order));
   }
 
-  /** As above, with one row at each endpoint: the aggregates of its records that pass. */
+  /**
+   * Plans a parallel scan in which each endpoint returns one row, which holds the aggregates of its
+   * records that pass the filter.
+   */
   public List<ScanEndpoint> planAggregates(Optional<Filter> filter, List<AggregateJson> wanted) {
     return plan(FlightScanRequest.of(name(), filter, wanted));
   }
 
-  /** As above, with digests in place of the records. Nodes before release 0.4.0 refuse this. */
+  /**
+   * Plans a parallel scan that returns digests instead of records. Nodes before release 0.4.0
+   * refuse it.
+   */
   public List<ScanEndpoint> planDigests(DigestJson wanted) {
     return plan(FlightScanRequest.of(name(), wanted));
   }

@@ -437,8 +437,9 @@ public final class ShardedCollection implements VectorCollection {
   }
 
   /**
-   * As above, of what was one of so many shards before splits, between the same transactions. Shard
-   * 0 of 1 is the whole collection.
+   * Scans, in Arrow batches, the records that one shard held when the collection had {@code before}
+   * shards. All its present shards are read between the same transactions. Shard 0 of 1 is the
+   * whole collection.
    *
    * @param before a divisor of {@link #shards}
    */

@@ -132,9 +132,9 @@ public final class ShardedDatabase implements VectorDatabase {
   }
 
   /**
-   * As above, also as one of several nodes, which keep every log and have every record together.
-   * When this returns, the nodes have agreed on which collections there are: more than half of them
-   * have to be there for that.
+   * Opens the database alone, or as one of several nodes that together keep every log and every
+   * record. This returns once the nodes have agreed on which collections exist, which needs a
+   * majority of the nodes.
    *
    * @param membership who they are
    * @param allocator for records in memory and in mapped files, so that its limit must be above
@@ -145,7 +145,7 @@ public final class ShardedDatabase implements VectorDatabase {
     return open(path, options, membership, allocator, Optional.empty());
   }
 
-  /** As above, for a node that may have a store of shared segments. */
+  /** Opens the database of a node that may have a store of shared segments. */
   public static ShardedDatabase open(
       Path path,
       ShardedOptions options,

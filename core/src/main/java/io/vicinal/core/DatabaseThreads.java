@@ -59,7 +59,7 @@ final class DatabaseThreads implements AutoCloseable {
     return none(Runnable::run);
   }
 
-  /** As above, with graphs built when that executor says. */
+  /** No threads, except that the given executor builds the graphs. */
   static DatabaseThreads none(Executor builders) {
     Executor caller = Runnable::run;
     return new DatabaseThreads(

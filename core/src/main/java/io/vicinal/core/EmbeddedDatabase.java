@@ -121,7 +121,10 @@ public final class EmbeddedDatabase implements VectorDatabase {
     return open(FileSystemDirectory.openPrivate(path), options);
   }
 
-  /** As above, for any storage directory. */
+  /**
+   * Opens the database in any storage directory, or creates an empty one, and recovers what was
+   * acknowledged.
+   */
   public static EmbeddedDatabase open(StorageDirectory directory, DatabaseOptions options) {
     DataDirectory.EMBEDDED.require(directory);
     return open(directory, options, DatabaseThreads.start(options.buildThreads()));

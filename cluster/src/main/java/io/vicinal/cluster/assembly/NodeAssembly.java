@@ -85,7 +85,9 @@ public final class NodeAssembly {
     this(options, membership, threads, Optional.empty());
   }
 
-  /** As above, for a node that may have such a store. */
+  /**
+   * An assembly that takes the threads over, of a node that may have a store of shared segments.
+   */
   public NodeAssembly(
       ShardedOptions options,
       Membership membership,

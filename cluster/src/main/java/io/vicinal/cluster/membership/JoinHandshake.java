@@ -81,7 +81,10 @@ public final class JoinHandshake {
     this.known = known;
   }
 
-  /** As above. A node that has not joined yet takes the members of its present configuration. */
+  /**
+   * The handshake of a starting member. A node that has not joined yet takes the members of its
+   * present configuration.
+   */
   public static JoinHandshake ofMember(
       StorageDirectory directory,
       NodeFile self,

@@ -119,7 +119,7 @@ public final class ClusterRecovery implements AutoCloseable {
   }
 
   /**
-   * As above.
+   * Writes the new directory of a node that may have a store of shared segments.
    *
    * @param store that of the cluster's shared segments, from which the logs' patches read evicted
    *     rows; it is only read
@@ -133,7 +133,7 @@ public final class ClusterRecovery implements AutoCloseable {
     }
   }
 
-  /** As above, through a view of the target. */
+  /** Writes the new directory through a view of the target. */
   void run(StorageDirectory directory, Consumer<String> losses) {
     DirectoryLock lock = directory.lock();
     try {

@@ -45,7 +45,7 @@ public final class AttributeIndexes {
     this(() -> StoredAttributes.NONE);
   }
 
-  /** As above, beside stored ones that the first filter opens. */
+  /** Indexes of a segment that stores some. The first filter opens the stored indexes. */
   public AttributeIndexes(Supplier<StoredAttributes> opener) {
     this.base = this;
     this.isShared = column -> true;

@@ -87,7 +87,10 @@ public final class BackupStore implements AutoCloseable {
     return open(StorePrivacy.open(path), compression, encryption);
   }
 
-  /** As above, for any storage directory. */
+  /**
+   * Opens the backups in any storage directory, or makes a store of an empty directory. Unfinished
+   * backups are deleted.
+   */
   public static BackupStore open(
       StorageDirectory directory, Compression compression, Encryption encryption) {
     DataDirectory.BACKUPS.require(directory);

@@ -84,7 +84,7 @@ final class FileCopy {
     }
   }
 
-  /** As above, from the content after decompression. */
+  /** Verifies content that is already decompressed, and writes it to a stream. */
   void read(InputStream content, BackupFile file, OutputStream target, String location)
       throws IOException {
     require(file, transfer(content, target, file.length(), progress::addDone), location);

@@ -47,7 +47,10 @@ public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
     return renew(() -> {});
   }
 
-  /** As above, with a check that may keep it from taking a store without an owner. */
+  /**
+   * Renews the ownership. The check runs before a store without an owner is taken, and may refuse
+   * that.
+   */
   public boolean renew(Runnable beforeTaking) {
     Set<UUID> owner = read();
     if (owner.isEmpty()) {

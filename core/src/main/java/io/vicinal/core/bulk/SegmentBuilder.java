@@ -111,7 +111,10 @@ public final class SegmentBuilder implements AutoCloseable {
     return seal(parent, SegmentLayout.WHOLE, 0, IndexRevision.INITIAL, executor, threads);
   }
 
-  /** As above, in a layout. Only {@link SegmentLayout#RANGED} can name a later schema than 0. */
+  /**
+   * Indexes the records and writes the segment in a layout; once. Only {@link SegmentLayout#RANGED}
+   * can name a later schema than 0.
+   */
   Path seal(
       Path parent,
       SegmentLayout layout,

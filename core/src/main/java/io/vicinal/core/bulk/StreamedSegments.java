@@ -47,7 +47,8 @@ public record StreamedSegments(
   }
 
   /**
-   * As above, of those rows that are not deleted, of which there are some. They keep their order.
+   * Builds a segment of the rows that are not deleted, in their order. At least one row must be
+   * left.
    */
   public Path ofLive(Rows rows, RoaringBitmap deleted, Path home) {
     try (LiveRows rowGroups =

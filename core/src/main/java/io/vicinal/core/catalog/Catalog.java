@@ -233,8 +233,9 @@ public final class Catalog {
   }
 
   /**
-   * As above, for a collection that an entry of a log creates. Every replica of the log gives it
-   * the same number: that of the entry, unless one before it has a larger one.
+   * An entry for a collection that a log entry creates. Every replica of the log gives the
+   * collection the same number: that of the log entry, unless an earlier collection has a larger
+   * number.
    *
    * @param origin the node that has its first records, if there are any and others need them
    * @param nodes that are to have each shard; none if every node has every shard
@@ -258,7 +259,9 @@ public final class Catalog {
     add(entry, position());
   }
 
-  /** As above, in one step with the position of the log entry that says so. */
+  /**
+   * Adds a collection, durably and in one step with the position of the log entry that creates it.
+   */
   public void add(CatalogEntry entry, LogPosition logEntry) {
     List<CatalogEntry> more = new ArrayList<>(entries());
     more.removeIf(each -> each.spec().name().equals(entry.spec().name()));

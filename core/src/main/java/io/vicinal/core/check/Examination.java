@@ -57,7 +57,10 @@ public final class Examination {
     return Optional.empty();
   }
 
-  /** As above, for what has no result. */
+  /**
+   * Runs a check that has no result, records its failure as {@link #read} does, and says whether it
+   * passed.
+   */
   public boolean verify(String path, String remedy, Runnable reading) {
     return read(
             path,

@@ -86,8 +86,8 @@ public final class KeyRing extends DataKeys {
   }
 
   /**
-   * As above, of a log that other nodes keep, too, with keys of their own under the same
-   * key-encryption key: an entry brings the key that it needs.
+   * Encrypts the entries of a replicated log. The other nodes have keys of their own under the same
+   * key-encryption key, so each entry brings the key that it needs.
    */
   public SharedEntryCipher sharedEntries(UUID log) {
     return new SharedEntryCipher(this, entries(log));

@@ -178,7 +178,8 @@ public final class ObjectKeys extends DataKeys {
   }
 
   /**
-   * As above, for readers of scattered ranges. It reads the object's header now.
+   * The decrypted content of an object, for readers of scattered ranges. This reads the object's
+   * header now.
    *
    * @param length of the content
    */

@@ -40,7 +40,7 @@ public record RowGroupLimits(int rows, long bytes) {
     return of(schema, MOST_BYTES);
   }
 
-  /** As above, where memory may be too short for row groups of the usual size. */
+  /** The limits of a collection whose memory may be too short for row groups of the usual size. */
   public static RowGroupLimits of(CollectionSchema schema, long room) {
     long bytes = Math.min(MOST_BYTES, room);
     int rows = (int) Math.max(1, Math.min(MOST_ROWS, bytes / vectorBytes(schema)));

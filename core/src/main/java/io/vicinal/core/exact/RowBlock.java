@@ -123,7 +123,7 @@ final class RowBlock {
     compare(panel, sums);
   }
 
-  /** As above, into another array of that length. */
+  /** Computes the sums for a panel into another array, which has the length of {@link #sums}. */
   void compare(float[] panel, float[] into) {
     // Nobody looks at the sums of what the last tile has beyond the rows.
     int count = TileKernels.wholeTiles(size);

@@ -198,7 +198,7 @@ public final class StreamingScan {
     return compare(queries, asking, null);
   }
 
-  /** As above, and the same products offer the queries to the rows. */
+  /** Offers the added rows to the queries and, from the same products, the queries to the rows. */
   public long compare(Queries queries, int[] asking, @Nullable Rows wanting) {
     if (size == 0) {
       return 0;

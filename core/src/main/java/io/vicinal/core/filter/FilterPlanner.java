@@ -89,7 +89,9 @@ public final class FilterPlanner {
     return plan(all, segment, Long.MAX_VALUE);
   }
 
-  /** As above, where only so many of the rows are wanted: testing ends when it has them. */
+  /**
+   * A plan for a caller that wants only so many rows; the testing of rows ends when it has them.
+   */
   public Optional<Plan> plan(Rows all, Segment segment, long wanted) {
     return plan(IndexedRows.of(all, segment, budget), wanted);
   }

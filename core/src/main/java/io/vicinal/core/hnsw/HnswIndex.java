@@ -268,7 +268,7 @@ public final class HnswIndex implements VectorIndex, IndexView {
     }
   }
 
-  /** As above, however little memory the vectors take. */
+  /** Codes the vectors of all rows, however little memory the vectors take. */
   void quantize(String field, Quantization wanted) {
     quantize(field, wanted, () -> {});
   }
@@ -389,7 +389,7 @@ public final class HnswIndex implements VectorIndex, IndexView {
     return search(query, k, ef, accept, estimateAccepted(accept));
   }
 
-  /** As above, where the caller knows about how many rows are accepted. */
+  /** Finds about the k nearest accepted rows, given an estimate of how many rows are accepted. */
   public IndexResult search(
       float[] query, int k, int ef, @Nullable IntPredicate accept, int estimatedAccepted) {
     SearchPlan plan = search.plan(search.ef(k, ef), accept, estimatedAccepted);
@@ -409,7 +409,7 @@ public final class HnswIndex implements VectorIndex, IndexView {
     return accept == null ? size() : Selectivity.accepted(size(), accept);
   }
 
-  /** As above, trying as hard as the effort says. */
+  /** Finds about the k nearest accepted rows with the given effort. */
   public IndexResult search(
       float[] query, int k, SearchEffort effort, @Nullable IntPredicate accept) {
     return search(

@@ -106,7 +106,7 @@ public final class HnswMerge {
     return merge(field, graphs, count, rows, beforeRow);
   }
 
-  /** As above, for so many rows, some of which may be in no part. */
+  /** Merges graphs into an index of {@code count} rows, some of which may be in no part. */
   static HnswIndex merge(
       VectorField field, List<GraphPart> parts, int count, VectorSource rows, Runnable beforeRow) {
     HnswMerge merge = new HnswMerge(field, parts, count, rows, beforeRow);

@@ -38,7 +38,7 @@ public final class IndexOutput implements AutoCloseable {
     this(directory, owner, stem, IndexRevision.INITIAL);
   }
 
-  /** As above, for readers that understand a revision. */
+  /** Takes the files of a segment for readers that understand a revision. */
   public IndexOutput(StorageDirectory directory, UUID owner, String stem, IndexRevision revision) {
     this.revision = revision;
     this.directory = directory;

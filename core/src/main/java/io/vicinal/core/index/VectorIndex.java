@@ -115,7 +115,7 @@ public interface VectorIndex {
   /** Its memory, and its expected recall under an effort. */
   FieldStatistics statistics(SearchEffort effort);
 
-  /** As above, for the searches of a field that set no effort. */
+  /** The statistics of the index for the searches of a field that set no effort. */
   default FieldStatistics statistics(VectorField field) {
     return statistics(IndexEffort.of(field).asked());
   }

@@ -53,7 +53,7 @@ public final class ChecksummedInput implements AutoCloseable {
     }
   }
 
-  /** As above, for a file that stays open. This input is not to be closed. */
+  /** Reads a framed file that stays open, from behind its header. Do not close this input. */
   public static ChecksummedInput open(BlockFile file, FileKind kind, FormatVersions supported) {
     return begin(file, kind, supported);
   }

@@ -24,7 +24,7 @@ public final class DamagedFileException extends VicinalException {
     this(file, offset, expected, found, null);
   }
 
-  /** As above, with what found the damage. */
+  /** Damage at a place, with the error that revealed it. */
   public DamagedFileException(
       String file, long offset, String expected, String found, @Nullable Throwable cause) {
     super(

@@ -84,7 +84,7 @@ public record DiskLevels(long size, int logs) {
     return guard(directory, () -> 0, action);
   }
 
-  /** As above, and leaves so many more bytes free. */
+  /** The same directory, where a write also fails unless it leaves {@code kept} more bytes free. */
   public static StorageDirectory guard(
       StorageDirectory directory, LongSupplier kept, String action) {
     return new PacedDirectory(

@@ -44,7 +44,7 @@ public final class WritePace {
   }
 
   /**
-   * As above.
+   * A pace of so many bytes a second, on the given clock.
    *
    * @param clock a time in nanoseconds, as of {@link System#nanoTime}
    * @param pause returns after about so many nanoseconds

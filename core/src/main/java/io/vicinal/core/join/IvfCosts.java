@@ -56,7 +56,7 @@ public record IvfCosts(double queries, double targets, int dimension) implements
     return lists(Integer.MAX_VALUE);
   }
 
-  /** As above, if there are only so many sampled targets to learn them from. */
+  /** The number of lists, if only so many sampled targets are there to train them. */
   public int lists(int sampled) {
     double best = LISTS_FACTOR * Math.sqrt(queries * targets / (queries + targets));
     int lists =
@@ -69,7 +69,7 @@ public record IvfCosts(double queries, double targets, int dimension) implements
     return isWorthTraining(queries * targets);
   }
 
-  /** As above, where join keys leave the exact scan only so many pairs. */
+  /** Whether training pays, if join keys leave the exact scan only so many pairs. */
   public boolean isWorthTraining(double exactPairs) {
     double lists = lists();
     double training = (KMeans.ITERATIONS + 1) * SAMPLED_PER_LIST * lists * lists;

@@ -31,7 +31,7 @@ public final class ProbeCalibration {
   }
 
   /**
-   * As above, in a self-join where a pair is found if either row probes the list of the other.
+   * Adds a query of a self-join, where a pair is found if either row probes the list of the other.
    *
    * @param mirrored by the index of a neighbour, the probes that it takes to reach the query's list
    */

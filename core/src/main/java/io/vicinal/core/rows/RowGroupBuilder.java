@@ -31,7 +31,8 @@ public final class RowGroupBuilder implements AutoCloseable {
   }
 
   /**
-   * As above, for rows of one write batch. Vectors whose nulls take no room there take none here.
+   * A builder for the rows of one write batch. Null vectors that take no room in the batch take
+   * none here.
    */
   public static RowGroupBuilder forRowsOf(
       VectorSchemaRoot batch, Schema schema, int expectedRows, BufferAllocator allocator) {

@@ -34,7 +34,7 @@ public final class RowVectors implements VectorSource {
     this(rows, field, Optional.empty());
   }
 
-  /** As above, where the factors that scale them to length 1 may be stored. */
+  /** The vectors of rows, with the stored factors that scale them to length 1 if there are any. */
   public RowVectors(Rows rows, VectorField field, Optional<IntToDoubleFunction> factors) {
     this.field = field;
     this.rows = rows;

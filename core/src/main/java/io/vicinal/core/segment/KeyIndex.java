@@ -159,7 +159,10 @@ public final class KeyIndex {
     }
   }
 
-  /** As above, for so many sorted entries that need not be in memory; they are asked for twice. */
+  /**
+   * Writes an index of so many sorted entries, which need not be in memory. It asks for the entries
+   * twice.
+   */
   static FileChecksum write(
       StorageDirectory directory,
       IdType idType,

@@ -115,7 +115,7 @@ public final class SealedSegment implements Segment {
     return open(SegmentFiles.open(parent, id, expected, schemas), expected, allocator);
   }
 
-  /** As above, of files whose descriptor has been read. */
+  /** Opens a segment whose descriptor has been read, with its indexes on the heap. */
   public static SealedSegment open(
       SegmentFiles files, FileChecksum expected, BufferAllocator allocator) {
     return open(
@@ -130,7 +130,8 @@ public final class SealedSegment implements Segment {
   }
 
   /**
-   * As above, with as much on the heap as a budget has room for, which counts it until it is freed.
+   * Opens a segment with as much on the heap as a budget has room for. The budget counts that
+   * memory until the segment is freed.
    */
   public static SealedSegment open(
       StorageDirectory parent,

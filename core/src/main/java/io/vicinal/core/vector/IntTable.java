@@ -131,7 +131,9 @@ public final class IntTable {
     return chunks[layout.chunk(row)];
   }
 
-  /** As above, of a table that may be mapped: then it is {@code room}, with a copy of the row. */
+  /**
+   * The array that holds a row. A mapped table copies the row into {@code room} and returns that.
+   */
   public int[] chunk(int row, int[] room) {
     if (mapped == null) {
       return chunk(row);

@@ -49,7 +49,7 @@ public record SharedWork(String name, Executor executor, int threads, BooleanSup
     eachWith(to - from, () -> i -> each.accept(from + i));
   }
 
-  /** As above from 0 on, where each thread makes a worker of its own first. */
+  /** Shares the numbers {@code 0..to − 1} among the threads, each of which makes its own worker. */
   public void eachWith(int to, Supplier<IntConsumer> worker) {
     AtomicInteger next = new AtomicInteger();
     AtomicInteger arrived = new AtomicInteger();

@@ -112,7 +112,7 @@ public final class RecordCodec {
     return name.equals(CollectionSchema.ID) && name.equals(schema.idColumn());
   }
 
-  /** As below, of a record that stands alone. */
+  /** Decodes a record that stands alone, and not in a list. */
   public VectorRecord decode(JsonNode json) {
     return decode(json, "a record");
   }
@@ -198,7 +198,7 @@ public final class RecordCodec {
     return new Mutation.Patch(decode(json, place), nullFields(json, place), condition);
   }
 
-  /** As above, without an id. */
+  /** Decodes a patch that has no id. */
   RecordPatch decodePatch(JsonNode json) {
     requireKeys(json, "patch", FIELD_KEYS);
     if (json.path("attributes").has(schema.idColumn())) {

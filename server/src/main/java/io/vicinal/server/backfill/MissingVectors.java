@@ -42,7 +42,9 @@ record MissingVectors(VectorCollection collection, EmbeddingSource source) {
     }
   }
 
-  /** As above, from the position of a {@link #scan} on. */
+  /**
+   * The next records whose texts the model has not refused, from the position of a {@link #scan}.
+   */
   Window next(RecordCursor records, RefusedTexts refused) {
     Window window = new Window();
     visitWhile(

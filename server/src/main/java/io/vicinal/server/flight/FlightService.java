@@ -80,7 +80,7 @@ public final class FlightService implements AutoCloseable, ReadinessWatch.Listen
     return start(request -> database, options, parent, CallObserver.NONE);
   }
 
-  /** As below, within the memory budget of the process. */
+  /** Starts the service within the memory budget of the process. */
   public static FlightService start(
       FlightAccess access, FlightOptions options, BufferAllocator parent, CallObserver observer) {
     return start(access, options, parent, observer, new Admission(MemoryBudget.shared()));

@@ -39,7 +39,7 @@ final class OngoingOperation {
     end(1);
   }
 
-  /** As above, of so many operations that were done together. */
+  /** Ends the measurement of so many operations that were done together. */
   void end(int count) {
     if (!ended.getAndSet(true)) {
       metrics.ended(operation, count, System.nanoTime() - startedNanos);

@@ -44,7 +44,7 @@ final class QueryEncoding {
     return Collections.unmodifiableMap(parameters);
   }
 
-  /** As above for a segment of a path, where a plus sign is no space. */
+  /** Decodes a segment of a path, where a plus sign is not a space. */
   static String pathSegment(String segment) {
     if (segment.indexOf('%') < 0) {
       return segment;

@@ -72,7 +72,7 @@ public final class CachedReads extends Rule<LogicalPlan> {
     refresh(connection, name, table -> SnapshotAddress.parse(table.collection().name()).isEmpty());
   }
 
-  /** As above, but computes only the queries of stale tables again. */
+  /** Refreshes only those cached queries of a collection whose tables are stale. */
   public static void refresh(
       ConnectionSettings connection, String name, Predicate<CollectionTable> isStale) {
     Option<SparkSession> session = SparkSession.getActiveSession();

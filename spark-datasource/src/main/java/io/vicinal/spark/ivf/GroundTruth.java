@@ -176,7 +176,7 @@ final class GroundTruth implements Serializable {
     return calibration;
   }
 
-  /** As above, for the budget of a rule; each order has its gaps. */
+  /** Calibrates the budget of a rule against the truth; each order of lists has its gaps. */
   ProbeCalibration calibrate(int[][] orders, float[][] gaps, ProbeRule rule) {
     ProbeCalibration calibration = new ProbeCalibration();
     for (int query = 0; query < counted.length; query++) {

@@ -46,7 +46,7 @@ public final class TaskEmbedding {
     fill(batch, new BitSet());
   }
 
-  /** As above, for a batch of which {@link UpdatedRows} has already examined some rows. */
+  /** Embeds a batch of which {@link UpdatedRows} has already examined some rows. */
   void fill(VectorSchemaRoot batch, BitSet updated) {
     for (EmbeddingSource source : EmbeddingSource.allIn(schema)) {
       if (options.hasModel(source)) {

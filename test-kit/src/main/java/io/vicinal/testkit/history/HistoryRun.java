@@ -39,7 +39,7 @@ public final class HistoryRun {
   }
 
   /**
-   * As above, with clients that see the same collection in different places.
+   * A run whose clients see the same collection in different places.
    *
    * @param collections the first is the first client's, and so on around
    */

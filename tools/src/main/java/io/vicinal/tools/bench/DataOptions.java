@@ -66,7 +66,7 @@ final class DataOptions {
     return baseSet(limitRows);
   }
 
-  /** As above, of its first rows only. */
+  /** The first rows of the vectors to search in. */
   VectorSet baseSet(int rows) {
     return VectorSet.open(base, metric, Math.min(limitRows, rows));
   }

@@ -49,7 +49,7 @@ public record TableOptions(
         new Creation(Optional.empty(), false, Map.of(), Optional.empty(), Optional.empty());
   }
 
-  /** As below, of one column. */
+  /** The column that a flag names, as the files spell it. */
   static String resolve(String flag, String name, DataSet data) {
     return resolve(flag, List.of(name), data).get(0);
   }

@@ -116,7 +116,7 @@ public final class MetadataEntries {
     return LogEntry.of(EntryType.DROP_COLLECTION, JsonPart.encode(json));
   }
 
-  /** As above, but the collection is retained. */
+  /** An entry that drops a collection, but retains its data. */
   public static LogEntry drop(long collectionId, String name, Retention retention) {
     ObjectNode json = JsonPart.create().put("id", collectionId).put(NAME, name);
     retention.write(json);
@@ -139,8 +139,8 @@ public final class MetadataEntries {
   }
 
   /**
-   * As above, unless nobody could manage the keys that would be left. Where one node alone decides,
-   * it looks itself.
+   * An entry that revokes an API key, unless none of the remaining keys could manage keys. A single
+   * node makes this check itself.
    */
   public static LogEntry revokeManagedKey(String name) {
     ObjectNode json = JsonPart.create();

@@ -35,7 +35,9 @@ public final class SnapshotEntries {
     return keeping(wanted, Feature.CLUSTERS, json(wanted));
   }
 
-  /** As above, if the last entry that changed the shard has the sequence number of the snapshot. */
+  /**
+   * An entry that keeps a snapshot, if the shard's last change has the snapshot's sequence number.
+   */
   public static LogEntry keepAt(Snapshot wanted) {
     ObjectNode json = json(wanted).put(POSITION, wanted.sequenceNumber());
     return keeping(wanted, Feature.CONSISTENT_SNAPSHOTS, json);

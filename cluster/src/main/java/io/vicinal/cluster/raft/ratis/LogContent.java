@@ -28,7 +28,7 @@ record LogContent(LogFile file, List<Long> terms, int end, int length) {
     return read(file, bytes -> {});
   }
 
-  /** As above, and tells {@code pace} the length of each entry that it has verified. */
+  /** Reads a file, and tells {@code pace} the length of each entry that it has verified. */
   static LogContent read(LogFile file, LongConsumer pace) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file.path()));
     int end = LogFrame.FILE_HEADER.length;

@@ -33,7 +33,10 @@ record OpenEnd(Path file, long last, int end, int torn) {
     return read(file, first, bytes -> {});
   }
 
-  /** As above, and tells {@code pace} the length of each entry that it has verified. */
+  /**
+   * Reads a file up to the first bytes that are no entry, and tells {@code pace} the length of each
+   * entry that it has verified.
+   */
   static OpenEnd read(Path file, long first, LongConsumer pace) throws IOException {
     // At once, since a slow reader would see later entries behind one that was not yet written.
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));

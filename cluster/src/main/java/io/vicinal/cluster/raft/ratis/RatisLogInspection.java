@@ -57,7 +57,7 @@ public record RatisLogInspection(
     return of(logs, group, bytes -> {});
   }
 
-  /** As above, and tells {@code pace} the length of each header and entry. */
+  /** Reads the log of a group, and tells {@code pace} the length of each header and entry. */
   static RatisLogInspection of(Path logs, UUID group, LongConsumer pace) {
     Path directory = logs.resolve(group.toString()).resolve("current");
     try {

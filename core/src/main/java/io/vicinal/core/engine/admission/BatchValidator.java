@@ -97,7 +97,7 @@ public final class BatchValidator {
     unembedded.check(batch, schema);
   }
 
-  /** As above, and that the filter of its guard fits the schema. */
+  /** Validates the rows of a batch, and checks that the filter of its guard fits the schema. */
   public void validate(EntryBatch batch) {
     validate(batch.changes());
     batch.guard().ifPresent(guard -> guard.bind(schema));

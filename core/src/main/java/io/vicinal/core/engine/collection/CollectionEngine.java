@@ -157,7 +157,7 @@ public final class CollectionEngine implements AutoCloseable {
   }
 
   /**
-   * As above.
+   * Opens the newest state on disk, or an empty one, and reports when the engine is freed.
    *
    * @param freed runs once, when the engine and its scans are closed and it uses no memory of the
    *     allocator any more; never if this throws
@@ -215,8 +215,8 @@ public final class CollectionEngine implements AutoCloseable {
   }
 
   /**
-   * As above, in the memory of a database, of which the engine is a user until it and its scans are
-   * closed.
+   * Opens the newest state in the memory of a database. The engine uses that memory until the
+   * engine and its scans are closed.
    */
   public static CollectionEngine open(
       StorageDirectory directory,

@@ -66,7 +66,7 @@ public record EngineOptions(
             buildExecutor, sealExecutor, mergeExecutor, mergeExecutor, buildExecutor));
   }
 
-  /** As above, with an executor for each kind of work. */
+  /** Options for the engines of one database, with an executor for each kind of work. */
   public static EngineOptions of(
       StorageOptions storage, int buildThreads, EngineExecutors executors) {
     return new EngineOptions(

@@ -52,7 +52,7 @@ public interface ShardReader {
     return scanBatches(request, IdPartition.ALL, allocator);
   }
 
-  /** As above, of some ids. */
+  /** Scans one partition of the ids, in Arrow batches. */
   BatchScan scanBatches(ScanRequest request, IdPartition ids, BufferAllocator allocator);
 
   /**

@@ -62,7 +62,7 @@ public final class RecallMonitor {
     this(checks, searches, beforeQuery, clock, RecallFile.none());
   }
 
-  /** As above, for one that goes on from what a file has, and keeps it up to date. */
+  /** A monitor that continues from the state in a file, and keeps the file up to date. */
   public RecallMonitor(
       Executor checks,
       Function<SchemaVersion, CheckedShard> searches,

@@ -71,7 +71,7 @@ public final class FilterCache {
     this.charged = null;
   }
 
-  /** As above; what is kept is charged to a budget. */
+  /** A cache of at most {@code limit} bytes, which it charges to a budget. */
   public FilterCache(long limit, MemoryBudget budget) {
     this.limit = limit;
     this.charged = budget.charge(MemoryPart.CACHES, 0);

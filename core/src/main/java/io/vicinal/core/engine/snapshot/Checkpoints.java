@@ -283,7 +283,9 @@ public final class Checkpoints {
     return keep(wanted);
   }
 
-  /** As above, if the state is still at the sequence number of the wanted one. */
+  /**
+   * Keeps the present state as a snapshot, if it still has the wanted snapshot's sequence number.
+   */
   public synchronized Optional<Snapshot> createSnapshotAt(Snapshot wanted) {
     checkpoint();
     // A commit shows in the transaction state before its entry ends, and no checkpoint is due until

@@ -55,8 +55,8 @@ final class Retention {
   }
 
   /**
-   * As above, where only some copies count toward {@code --keep-last}. The others go once they are
-   * older than all that it keeps.
+   * The names of the copies to delete, if only the sound copies count toward {@code --keep-last}.
+   * Another copy is deleted once it is older than all copies that this flag keeps.
    */
   List<String> excess(List<Copy> copies, List<Copy> sound, Instant now) {
     int newest = newest();
