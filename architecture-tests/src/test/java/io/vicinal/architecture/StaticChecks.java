@@ -9,11 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
@@ -28,6 +23,9 @@ import javax.tools.ToolProvider;
  *
  * <p>Error Prone is on this program's class path, so the JVM loads and optimizes it once. As a
  * plugin of Maven's compiler it would start cold for each module, and again for its tests.
+ *
+ * <p>The modules are checked one at a time. NullAway's dataflow library keeps a static hash map
+ * without a lock, in which two compilers of one JVM can loop forever.
  */
 public final class StaticChecks {
   private static final List<String> OPTIONS =
@@ -47,33 +45,20 @@ public final class StaticChecks {
   /** The one warning that no source can avoid. */
   private static final String INCUBATOR = "compiler.warn.incubating.modules";
 
-  /** The number of modules that are checked at once. The heap holds the syntax trees of each. */
-  private static final int COMPILERS = 2;
-
   private static final Reactor REACTOR = Reactor.read();
 
   private StaticChecks() {}
 
   /** Checks the modules that are named, or all; prints what it finds, and then exits with 1. */
-  public static void main(String[] arguments)
-      throws IOException, InterruptedException, ExecutionException {
-    List<Callable<List<String>>> checks = new ArrayList<>();
+  public static void main(String[] arguments) throws IOException {
+    List<String> findings = new ArrayList<>();
     for (MavenModule module : modules(List.of(arguments))) {
       for (List<Path> folders : List.of(module.mainSources(), module.testSources())) {
         List<Path> sources = ownSources(module, folders);
         if (!sources.isEmpty()) {
-          checks.add(() -> check(module, sources));
+          findings.addAll(check(module, sources));
         }
       }
-    }
-    List<String> findings = new ArrayList<>();
-    ExecutorService compilers = Executors.newFixedThreadPool(COMPILERS);
-    try {
-      for (Future<List<String>> check : compilers.invokeAll(checks)) {
-        findings.addAll(check.get());
-      }
-    } finally {
-      compilers.shutdown();
     }
     findings.forEach(System.out::println);
     System.out.println("lint-java: findings: " + findings.size());
