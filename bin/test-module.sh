@@ -45,7 +45,7 @@ test_module() {
     { grep --line-buffered -E '^\[ERROR\]|Tests run:|Compiling [0-9]|BUILD|Total time' || true; }
   if ! grep -qE 'Tests run: [1-9]' "$log"; then
     ! $all || refuse "no test of '$module' matches '$pattern'" 2
-    refuse "no quick test of '$module' matches '$pattern'; add --all to run the tests marked slow" 2
+    refuse "no quick test of '$module' matches '$pattern'; correct the pattern, or add --all for slow tests" 2
   fi
   $all || echo "$me: tests marked slow were left out; add --all to run them too"
 }
