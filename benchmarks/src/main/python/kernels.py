@@ -23,7 +23,7 @@ me=bin/bench home=$1
 source "$home/bin/toolchain.sh"
 find_java "a JDK" VICINAL_JAVA
 built=$home/benchmarks/target/classpath.txt
-if [[ ! -f $built ]] || newer_sources "$built" "$home"/{api,arrow,core,simd,protocol,client,formats,flink-connector,benchmarks}; then
+if [[ ! -f $built ]] || newer_sources "$built" "$home"/{api,arrow,core,simd,protocol,client,formats,embedding,flink-connector,benchmarks}; then
   echo "$me: building the benchmarks" >&2
   build benchmarks "$home/target/bench-build.log" >&2
   # Maven leaves it alone if it would write the same.
