@@ -18,8 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The backups of whole clusters in a {@link BackupStore}. There is one from when its document is
- * there, which is written after all its parts and deleted before them. Thread safe.
+ * Lists, writes and deletes the backups of whole clusters in a {@link BackupStore}. A cluster
+ * backup exists while its document does. The document is written after all parts, and deleted
+ * before them. Thread safe.
+ *
+ * <p>The class keeps its name because the API method {@link BackupStore#clusters} returns it.
  */
 public final class ClusterShelf {
   private static final Logger logger = LoggerFactory.getLogger(ClusterShelf.class);

@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A backup that there is, be it that nobody can read it. Immutable.
+ * A backup that a store lists, whether or not the backup can be read. Immutable.
+ *
+ * <p>The record keeps its name because the API method {@link BackupStore#list()} returns it.
  *
  * @param address its name
  * @param readable the backup, if it can be read

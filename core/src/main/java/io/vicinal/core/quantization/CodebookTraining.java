@@ -9,10 +9,10 @@ import java.util.Arrays;
 /**
  * Trains a codebook by k-means, on one thread. The result depends on the points alone.
  *
- * <p>Centroids that no point is nearest to move to points that are badly coded, at the start all of
- * them: every point counts by its squared error, and those are taken at which the sum over the
- * points passes another of equal shares. Where half of the points are the same, as the edges of
- * pictures are, one centroid is theirs and not half of them.
+ * <p>A centroid without points moves to a point that is badly coded, and all centroids start that
+ * way. The points are chosen by systematic sampling, with their squared errors as weights. If half
+ * of the points are equal, as at the edges of pictures, they therefore get one centroid, and not
+ * half of the centroids.
  */
 final class CodebookTraining extends Lloyd {
   /** After that many rounds the error falls by less than a hundredth a round. */

@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Open segments, which the tasks of an executor share. Those that no task uses are closed, the
- * least recently asked for first, while all together are over the limit; those in use stay whatever
- * they take.
+ * Keeps the open segments that the tasks of an executor share. While their total size exceeds the
+ * limit, it closes the least recently used segment that no task holds. A segment in use is never
+ * closed, which a library's cache does not guarantee.
  *
  * <p>Thread safe. The monitor guards the map and the counts. A segment is opened outside of it, by
  * one task while the others that want it wait; after a failure the next one tries.

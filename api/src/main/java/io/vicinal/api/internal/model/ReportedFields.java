@@ -6,7 +6,8 @@ import java.util.Map;
 
 /**
  * Remembers the fields that a warning was logged for. It keeps only the most recently used ones, so
- * dropped collections do not pile up. Thread safe.
+ * dropped collections do not pile up. It uses the JDK's map, because this module has no
+ * dependencies. Thread safe.
  */
 public final class ReportedFields {
   static final int CAPACITY = 1024;

@@ -17,10 +17,11 @@ import java.util.function.Predicate;
  * Keeps snapshots open for their next reader, for all collections of a database and up to a limit
  * in bytes. The least recently read is evicted first.
  *
- * <p>Only segments that their collection has not any more count, each once, with the files that are
- * mapped for them: of an encrypted collection these may be in memory, too. The snapshot that was
- * read last stays open however large it is, on every shard: its readers take that memory anyway,
- * and each would read its indexes again.
+ * <p>A segment counts toward the limit only after its collection has dropped it, and counts once
+ * however many snapshots share it. A library's cache cannot express this, since it needs a fixed
+ * weight for each entry. Mapped files count too, because those of an encrypted collection may be in
+ * memory. The snapshot that was read last stays open on every shard, however large it is. Its
+ * readers need that memory anyway, and each of them would otherwise read the indexes again.
  *
  * <p>Thread safe.
  */
