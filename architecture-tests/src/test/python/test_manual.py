@@ -33,7 +33,7 @@ TERMS = {
         "standalone node",
         "unavailable",
         "staged batch",
-        "staged chunk",
+        "staged piece",
         "transaction state",
         "commit decision",
         "consistent snapshot",

@@ -23,7 +23,7 @@ import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.HeldBatch;
-import io.vicinal.core.transaction.StagedChunk;
+import io.vicinal.core.transaction.StagedPiece;
 import io.vicinal.core.transaction.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +150,7 @@ record ShardRebuild(
     StorageDirectory scratch = home.subdirectory(SCRATCH);
     try {
       try (SegmentAssembly assembly = SegmentAssembly.begin(scratch, 1)) {
-        for (StagedChunk piece : segment.filePieces()) {
+        for (StagedPiece piece : segment.filePieces()) {
           piece.transferTo(
               bytes -> assembly.append(piece.segmentFile().orElseThrow(), bytes), files);
         }

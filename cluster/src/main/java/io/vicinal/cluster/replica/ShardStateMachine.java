@@ -38,7 +38,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   private static final ByteBuffer NO_RESULT = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
   /**
-   * What a staged chunk counts at least where every write makes some. Each is a file until the next
+   * What a staged piece counts at least where every write makes some. Each is a file until the next
    * checkpoint, so the limit on the log's bytes has to limit their number too.
    */
   private static final long CHUNK_FILE_BYTES = 64 << 10;

@@ -14,7 +14,7 @@ import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.TombstonesFile;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
-import io.vicinal.core.transaction.StagedChunk;
+import io.vicinal.core.transaction.StagedPiece;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -121,7 +121,7 @@ public final class EngineCheck {
     return current.map(Manifest::position);
   }
 
-  private void checkPiece(StagedChunk piece) {
+  private void checkPiece(StagedPiece piece) {
     examination.count(directory, piece.file());
     examination.verify(path(piece.file()), REMEDY, () -> piece.verify(directory));
   }

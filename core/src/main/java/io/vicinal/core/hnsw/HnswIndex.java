@@ -15,7 +15,7 @@ import io.vicinal.core.hnsw.calibration.QuantizationChoice;
 import io.vicinal.core.hnsw.calibration.RankProfile;
 import io.vicinal.core.hnsw.calibration.RecallCalibration;
 import io.vicinal.core.hnsw.calibration.RecallCalibrator;
-import io.vicinal.core.hnsw.calibration.SearchWidth;
+import io.vicinal.core.hnsw.calibration.SearchEf;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.HnswSearch;
@@ -356,16 +356,16 @@ public final class HnswIndex implements VectorIndex, IndexView {
   @Override
   public OptionalInt ef(IndexEffort effort, int k) {
     return calibrator
-        .width(effort, k)
-        .map(width -> OptionalInt.of(width.ef()))
+        .ef(effort, k)
+        .map(chosen -> OptionalInt.of(chosen.ef()))
         .orElse(OptionalInt.empty());
   }
 
   @Override
   public boolean mayScan(IndexEffort effort, int k) {
     return calibrator
-        .width(effort, k)
-        .map(width -> search.scans(linked(), Math.max(width.ef(), width.foreignEf())))
+        .ef(effort, k)
+        .map(chosen -> search.scans(linked(), Math.max(chosen.ef(), chosen.foreignEf())))
         .orElse(true);
   }
 
@@ -443,20 +443,20 @@ public final class HnswIndex implements VectorIndex, IndexView {
       @Nullable IntPredicate accept,
       int estimatedAccepted,
       float farthest) {
-    Optional<SearchWidth> calibrated = calibrator.width(effort, k);
+    Optional<SearchEf> calibrated = calibrator.ef(effort, k);
     if (calibrated.isEmpty()) {
       return exact.nearest(query, k, ties, accept);
     }
     vectors.checkSearch(query, k);
-    SearchWidth width = calibrated.get();
+    SearchEf chosen = calibrated.get();
     IndexResult first =
-        search.withEffort(effort, query, k, ties, width.ef(), accept, estimatedAccepted);
-    if (!width.needsSecondSearch(first, Math.min(farthest, effort.maxDistance()))) {
+        search.withEffort(effort, query, k, ties, chosen.ef(), accept, estimatedAccepted);
+    if (!chosen.needsSecondSearch(first, Math.min(farthest, effort.maxDistance()))) {
       return first;
     }
     return search
-        .withEffort(effort, query, k, ties, width.foreignEf(), accept, estimatedAccepted)
-        .asSecondTo(first, width.foreignEf());
+        .withEffort(effort, query, k, ties, chosen.foreignEf(), accept, estimatedAccepted)
+        .asSecondTo(first, chosen.foreignEf());
   }
 
   @Override

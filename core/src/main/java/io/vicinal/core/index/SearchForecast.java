@@ -13,8 +13,8 @@ import java.util.OptionalInt;
  *
  * @param costs what the ways to search would cost, in distances that a walk computes; with the scan
  *     of the tail, and without those that do not come into question
- * @param ef the width of a walk; empty where all accepted rows are compared
- * @param recall the share of the neighbours that a walk of that width finds without a filter; empty
+ * @param ef of the walk; empty where all accepted rows are compared
+ * @param recall the share of the neighbours that a walk with that ef finds without a filter; empty
  *     if it was not tried
  * @param codes what a walk compares; empty for vectors
  */

@@ -10,7 +10,7 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
-import io.vicinal.core.transaction.StagedChunk;
+import io.vicinal.core.transaction.StagedPiece;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -195,9 +195,9 @@ public final class ManifestStore {
   /** Only the newest manifest keeps pieces. Those of later entries are not its to judge. */
   private void deleteSpentPieces() {
     Set<String> held =
-        current.transactions().pieces().stream().map(StagedChunk::file).collect(Collectors.toSet());
+        current.transactions().pieces().stream().map(StagedPiece::file).collect(Collectors.toSet());
     for (String file : directory.list()) {
-      if (StagedChunk.isUpTo(file, current.position().sequenceNumber()) && !held.contains(file)) {
+      if (StagedPiece.isUpTo(file, current.position().sequenceNumber()) && !held.contains(file)) {
         directory.delete(file);
       }
     }

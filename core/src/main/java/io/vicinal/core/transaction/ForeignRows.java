@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Encodes which rows of a staged segment belong to other shards. A segment that was built before a
- * split is staged whole on each shard that owns some of its rows. A chunk before the files marks
+ * split is staged whole on each shard that owns some of its rows. A piece before the files marks
  * the other rows: bit {@code r % 8} of byte {@code r / 8} is set for row {@code r}.
  */
 public final class ForeignRows {
@@ -21,7 +21,7 @@ public final class ForeignRows {
     return new Step.Stage(header, NAME, ByteBuffer.wrap(rows.toByteArray()));
   }
 
-  /** Whether the step or chunk with this {@link StagedChunk#segmentFile} marks rows. */
+  /** Whether the step or piece with this {@link StagedPiece#segmentFile} marks rows. */
   public static boolean isNamedBy(Optional<String> segmentFile) {
     return segmentFile.equals(NAME);
   }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param header as the first step that staged it here had it
  * @param pieces in the order of their coming: batches of changes, the files of a segment, or none
  */
-public record HeldBatch(StagedBatchHeader header, List<StagedChunk> pieces) {
+public record HeldBatch(StagedBatchHeader header, List<StagedPiece> pieces) {
   /** Copies the pieces. */
   public HeldBatch {
     pieces = List.copyOf(pieces);
@@ -24,7 +24,7 @@ public record HeldBatch(StagedBatchHeader header, List<StagedChunk> pieces) {
   }
 
   /** The pieces of a segment that have the bytes of its files. */
-  public List<StagedChunk> filePieces() {
+  public List<StagedPiece> filePieces() {
     return pieces.stream().filter(piece -> !ForeignRows.isNamedBy(piece.segmentFile())).toList();
   }
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * Describes a staged batch; each of its staged chunks carries this header.
+ * Describes a staged batch; each of its staged pieces carries this header.
  *
  * @param id of the part
  * @param keepFor after so long it counts as abandoned

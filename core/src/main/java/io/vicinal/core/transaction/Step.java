@@ -29,7 +29,7 @@ public sealed interface Step {
    * Holds bytes until a decision names their part.
    *
    * @param header of the part
-   * @param segmentFile as in {@link StagedChunk}
+   * @param segmentFile as in {@link StagedPiece}
    * @param content none where the first shard has nothing of the part but its registration
    */
   record Stage(StagedBatchHeader header, Optional<String> segmentFile, ByteBuffer content)

@@ -284,14 +284,14 @@ public final class TransactionJson {
         Math.toIntExact(json.numberOr(SCHEMA_ID, 0)));
   }
 
-  private static void writePiece(StagedChunk piece, ObjectNode json) {
+  private static void writePiece(StagedPiece piece, ObjectNode json) {
     json.put("entry", piece.entry());
     piece.segmentFile().ifPresent(file -> json.put(SEGMENT_FILE, file));
     json.put("length", piece.checksum().length()).put("crc32c", piece.checksum().hex());
   }
 
-  private static StagedChunk readPiece(StoredJson json) {
-    return new StagedChunk(json.number("entry"), json.findText(SEGMENT_FILE), json.checksum());
+  private static StagedPiece readPiece(StoredJson json) {
+    return new StagedPiece(json.number("entry"), json.findText(SEGMENT_FILE), json.checksum());
   }
 
   private static SortedMap<String, Long> numbers(StoredJson json) {

@@ -124,7 +124,7 @@ public record TransactionState(
   }
 
   /** The pieces of all parts. */
-  public List<StagedChunk> pieces() {
+  public List<StagedPiece> pieces() {
     return parts.values().stream().flatMap(part -> part.pieces().stream()).toList();
   }
 

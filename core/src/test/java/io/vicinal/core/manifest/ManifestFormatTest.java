@@ -22,7 +22,7 @@ import io.vicinal.core.shared.SharedLedger;
 import io.vicinal.core.shared.SharedSegment;
 import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.StagedBatchHeader;
-import io.vicinal.core.transaction.StagedChunk;
+import io.vicinal.core.transaction.StagedPiece;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.TransactionState;
 import io.vicinal.core.transaction.Writers;
@@ -107,8 +107,8 @@ class ManifestFormatTest {
   void writesAndReadsStagedPartsAsTheyWereReleased() {
     StagedBatchHeader header = new StagedBatchHeader(OWNER, Duration.ofHours(1), 0, 0, true);
     ByteBuffer bytes = ByteBuffer.wrap(new byte[] {1, 2, 3});
-    StagedChunk piece =
-        StagedChunk.write(directory, 7, new Step.Stage(header, Optional.of("keys.idx"), bytes));
+    StagedPiece piece =
+        StagedPiece.write(directory, 7, new Step.Stage(header, Optional.of("keys.idx"), bytes));
     TransactionState claimed =
         new Step.Claim("loader")
             .against(TransactionState.NONE.holding(new HeldBatch(header, List.of(piece))))

@@ -49,7 +49,7 @@ public final class AllocationCommand implements Callable<Integer> {
 
   @Mixin private final IndexOptions options = new IndexOptions();
 
-  @Mixin private final WidthOption width = new WidthOption();
+  @Mixin private final EfOption efOption = new EfOption();
 
   /** For picocli. */
   public AllocationCommand() {}
@@ -63,7 +63,7 @@ public final class AllocationCommand implements Callable<Integer> {
 
   private void run(PrintWriter output, Progress progress) {
     options.check();
-    int ef = width.ef();
+    int ef = efOption.ef();
     VectorSet base = options.data().baseSet();
     List<float[]> queries = options.data().querySet(base).vectors();
     int threads = Runtime.getRuntime().availableProcessors();

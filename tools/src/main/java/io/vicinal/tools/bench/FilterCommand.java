@@ -80,7 +80,7 @@ public final class FilterCommand implements Callable<Integer> {
               + " with a 1 or a 0 for each base row.")
   private @Nullable Path matches;
 
-  @Mixin private final WidthOption width = new WidthOption();
+  @Mixin private final EfOption efOption = new EfOption();
 
   @Option(
       names = "--build-threads",
@@ -100,7 +100,7 @@ public final class FilterCommand implements Callable<Integer> {
 
   private void run(PrintWriter output, Progress progress) {
     options.check();
-    int ef = width.ef();
+    int ef = efOption.ef();
     OptionRange.requireThreads("--build-threads", buildThreads);
     List<NamedFilter> wanted = NamedFilter.read(filters);
     VectorSet base = options.data().baseSet();

@@ -55,7 +55,7 @@ public final class ThreadsCommand implements Callable<Integer> {
 
   @Mixin private final IndexOptions options = new IndexOptions();
 
-  @Mixin private final WidthOption width = new WidthOption();
+  @Mixin private final EfOption efOption = new EfOption();
 
   @Option(
       names = "--threads",
@@ -79,7 +79,7 @@ public final class ThreadsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     options.check();
-    int ef = width.ef();
+    int ef = efOption.ef();
     OptionRange.requireBetween("--threads", threads, 2, OptionRange.MAX_THREADS);
     OptionRange.requirePositive("--rounds", rounds);
     CommandLine line = spec.commandLine();

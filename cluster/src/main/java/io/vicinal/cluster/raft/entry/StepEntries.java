@@ -77,7 +77,7 @@ public final class StepEntries {
         : step.time().isPresent();
   }
 
-  /** Whether a step stages the first chunk of an inverted file with cells. */
+  /** Whether a step stages the first piece of an inverted file with cells. */
   public static boolean stagesCells(Step.Stage stage) {
     return stage
         .segmentFile()

@@ -20,7 +20,7 @@ import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.ForeignRows;
 import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.StagedBatchHeader;
-import io.vicinal.core.transaction.StagedChunk;
+import io.vicinal.core.transaction.StagedPiece;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.StepOutcome;
 import io.vicinal.core.transaction.TransactionState;
@@ -94,9 +94,9 @@ final class TransactionApplier {
     if (conflict.isPresent()) {
       return new Transition(transactions, StepOutcome.refused(conflict.get()));
     }
-    List<StagedChunk> pieces =
+    List<StagedPiece> pieces =
         stage.content().hasRemaining()
-            ? List.of(StagedChunk.write(directory, position.sequenceNumber(), stage))
+            ? List.of(StagedPiece.write(directory, position.sequenceNumber(), stage))
             : List.of();
     TransactionState after = transactions.holding(new HeldBatch(stage.header(), pieces));
     if (stage.header().role() == StagedBatchHeader.Role.UPLOAD) {
@@ -166,7 +166,7 @@ final class TransactionApplier {
   }
 
   private void fetchFor(HeldBatch part, DocumentRules rules) {
-    for (StagedChunk piece : part.pieces()) {
+    for (StagedPiece piece : part.pieces()) {
       EntryBatch batch = read(part, piece).under(rules);
       try {
         new EvictedRows(state).fetchFor(batch);
@@ -195,7 +195,7 @@ final class TransactionApplier {
   }
 
   /** The changes in a piece, which the caller closes. For any thread that holds a view. */
-  EntryBatch read(HeldBatch part, StagedChunk piece) {
+  EntryBatch read(HeldBatch part, StagedPiece piece) {
     int schemaId = part.header().schemaId();
     List<Schema> layouts = state.schemas().batches(schemaId).schemas();
     String location = directory.location() + "/" + piece.file();
@@ -221,7 +221,7 @@ final class TransactionApplier {
   private SealedSegment assemble(HeldBatch part) {
     long id = state.takeSegmentId();
     try (SegmentAssembly assembly = SegmentAssembly.begin(directory, id)) {
-      for (StagedChunk piece : part.filePieces()) {
+      for (StagedPiece piece : part.filePieces()) {
         String file = piece.segmentFile().orElseThrow();
         piece.transferTo(bytes -> assembly.append(file, bytes), directory);
       }

@@ -18,7 +18,7 @@ import io.vicinal.core.manifest.TombstonesFile;
 import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
-import io.vicinal.core.transaction.StagedChunk;
+import io.vicinal.core.transaction.StagedPiece;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -72,7 +72,7 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
         .findFirst();
   }
 
-  /** With the staged chunks of the newest. An open engine has their content in memory. */
+  /** With the staged pieces of the newest. An open engine has their content in memory. */
   private void verifyManifests() {
     Manifest newest = manifests.current();
     Set<Long> versions = new TreeSet<>(ManifestStore.versions(directory));
@@ -84,10 +84,10 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
               version != manifests.current().version()
                   && !directory.exists(ManifestStore.name(version)));
     }
-    for (StagedChunk chunk : newest.transactions().pieces()) {
+    for (StagedPiece piece : newest.transactions().pieces()) {
       unlessGone(
-          () -> chunk.checksum().verifyFramed(directory, chunk.file()),
-          () -> !manifests.current().transactions().pieces().contains(chunk));
+          () -> piece.checksum().verifyFramed(directory, piece.file()),
+          () -> !manifests.current().transactions().pieces().contains(piece));
     }
   }
 

@@ -27,7 +27,7 @@ import io.vicinal.core.rows.Rows;
 import io.vicinal.core.transaction.Conflict;
 import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.PendingCommit;
-import io.vicinal.core.transaction.StagedChunk;
+import io.vicinal.core.transaction.StagedPiece;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -51,7 +51,7 @@ public final class DisplacedRecords {
   private final PendingCommit commit;
   private final List<SegmentView> before;
   private final List<HeldBatch> parts;
-  private final BiFunction<HeldBatch, StagedChunk, EntryBatch> reader;
+  private final BiFunction<HeldBatch, StagedPiece, EntryBatch> reader;
   private final KnownSchemas schemas;
   private final SchemaVersion version;
   private final BufferAllocator allocator;
@@ -68,7 +68,7 @@ public final class DisplacedRecords {
       KnownSchemas schemas,
       PendingCommit commit,
       EngineView view,
-      BiFunction<HeldBatch, StagedChunk, EntryBatch> reader,
+      BiFunction<HeldBatch, StagedPiece, EntryBatch> reader,
       BufferAllocator allocator,
       MemoryBudget budget) {
     this.schemas = schemas;
@@ -129,7 +129,7 @@ public final class DisplacedRecords {
   /** Lends the staged batches to an action, one at a time and in the schema of the result. */
   private void forEachBatch(Consumer<EntryBatch> action) {
     for (HeldBatch part : parts) {
-      for (StagedChunk piece : part.pieces()) {
+      for (StagedPiece piece : part.pieces()) {
         EntryBatch staged = reader.apply(part, piece);
         try (MappedBatches mapped = new MappedBatches(schemas, version, allocator)) {
           requireTestable(mapped, staged);

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  *     are, and so is not foreign; 0 if distances do not tell
  */
 public record ForeignRecall(RecallCurves curves, float radius) {
-  /** Asks for no width. */
+  /** Asks for no ef. */
   public static final ForeignRecall NONE = new ForeignRecall(RecallCurves.NONE, 0);
 
   private static final int K = 10;

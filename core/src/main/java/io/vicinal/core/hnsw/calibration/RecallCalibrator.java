@@ -136,16 +136,16 @@ public final class RecallCalibrator {
     return rows >= QuantizationChoice.LEAST_ROWS && rows / 3 * 2 >= learnt.rows();
   }
 
-  /** How wide a search for k neighbours is; empty if no ef is known to do. */
-  public Optional<SearchWidth> width(IndexEffort effort, int k) {
+  /** The ef of a search for k neighbours; empty if no ef is known to be enough. */
+  public Optional<SearchEf> ef(IndexEffort effort, int k) {
     RecallCalibration known = learnt;
     // One run of linking can outgrow the trials many times, and their ef then finds too little.
     boolean isCalibrated = !known.recall().isEmpty() && graph.size() / OUTGROWN <= known.rows();
-    Optional<SearchWidth> width =
+    Optional<SearchEf> chosen =
         isCalibrated || effort.asked() instanceof SearchEffort.Width
-            ? width(known, foreign(known, effort), vectors.metric().metric(), effort, k)
-            : uncalibratedWidth(effort, k);
-    return width.map(found -> found.withEf(search.ef(k, found.ef())));
+            ? ef(known, foreign(known, effort), vectors.metric().metric(), effort, k)
+            : uncalibratedEf(effort, k);
+    return chosen.map(found -> found.withEf(search.ef(k, found.ef())));
   }
 
   /**
@@ -168,7 +168,7 @@ public final class RecallCalibrator {
     return measured;
   }
 
-  private Optional<SearchWidth> uncalibratedWidth(IndexEffort effort, int k) {
+  private Optional<SearchEf> uncalibratedEf(IndexEffort effort, int k) {
     if (!effort.isDefault()) {
       return Optional.empty();
     }
@@ -188,27 +188,25 @@ public final class RecallCalibrator {
       return OptionalDouble.empty();
     }
     // Statistics do not wait for trials.
-    Optional<SearchWidth> width =
-        width(known, known.foreign(), vectors.metric().metric(), effort, k);
-    return recall(known, k, width.map(found -> found.withEf(search.ef(k, found.ef()))));
+    Optional<SearchEf> chosen = ef(known, known.foreign(), vectors.metric().metric(), effort, k);
+    return recall(known, k, chosen.map(found -> found.withEf(search.ef(k, found.ef()))));
   }
 
   /** The same as far as a calibration alone can tell. */
   public static OptionalDouble recall(
       RecallCalibration known, Metric metric, IndexEffort effort, int k) {
-    return recall(known, k, width(known, known.foreign(), metric, effort, k));
+    return recall(known, k, ef(known, known.foreign(), metric, effort, k));
   }
 
-  private static OptionalDouble recall(
-      RecallCalibration known, int k, Optional<SearchWidth> width) {
-    return width.map(found -> known.recall(k, found.ef())).orElse(OptionalDouble.of(1));
+  private static OptionalDouble recall(RecallCalibration known, int k, Optional<SearchEf> chosen) {
+    return chosen.map(found -> known.recall(k, found.ef())).orElse(OptionalDouble.of(1));
   }
 
   /** Trials must find more than the target, so that queries find that much. */
-  private static Optional<SearchWidth> width(
+  private static Optional<SearchEf> ef(
       RecallCalibration known, ForeignRecall foreign, Metric metric, IndexEffort effort, int k) {
     if (!(effort.asked() instanceof SearchEffort.RecallTarget target)) {
-      return Optional.of(SearchWidth.of(Math.max(k, ((SearchEffort.Width) effort.asked()).ef())));
+      return Optional.of(SearchEf.of(Math.max(k, ((SearchEffort.Width) effort.asked()).ef())));
     }
     double missed = metric == Metric.DOT ? DOT_MISSED : MISSED;
     double recall = 1 - missed * (1 - target.recall());
@@ -229,7 +227,7 @@ public final class RecallCalibrator {
   }
 
   /** The ef for real queries under a recall target, given the one that held-out rows need. */
-  private static Optional<SearchWidth> forQueries(
+  private static Optional<SearchEf> forQueries(
       double ofRows,
       ForeignRecall foreign,
       int rows,
@@ -245,7 +243,7 @@ public final class RecallCalibrator {
       ef *= Float.isFinite(known.slack(k, (int) Math.ceil(ef))) ? 1 : 1 + weight * FIXED_EF_MARGIN;
       foreignEf = foreign.ef(k, target.recall()) * effort.widening();
     }
-    return SearchWidth.of(Math.max(effort.leastEf(), ef), foreignEf, foreign);
+    return SearchEf.of(Math.max(effort.leastEf(), ef), foreignEf, foreign);
   }
 
   /**

@@ -84,13 +84,13 @@ public final class GraphSearcher {
    */
   int enter(QueryRanks query, int ef, Scratch scratch) {
     long entry = graph.entry();
-    int width = (Math.min(ef, MOST_ADAPTIVE_EF) - GREEDY_EF) / LAYER_1_SHARE;
-    if (width <= 1) {
+    int upperEf = (Math.min(ef, MOST_ADAPTIVE_EF) - GREEDY_EF) / LAYER_1_SHARE;
+    if (upperEf <= 1) {
       return enterAt(descend(query, entry, 0, scratch), scratch);
     }
     int entries = enterAt(HnswGraph.entryNode(entry), scratch);
     for (int level = HnswGraph.entryLevel(entry); level > 0; level--) {
-      scratch.pool.reset(level == 1 ? width : Math.max(1, width / HIGHER_SHARE));
+      scratch.pool.reset(level == 1 ? upperEf : Math.max(1, upperEf / HIGHER_SHARE));
       expand(query, entries, level, scratch);
       entries = Math.min(scratch.pool.size(), scratch.entries.length);
       for (int i = 0; i < entries; i++) {

@@ -36,7 +36,7 @@ public final class Rescoring {
    * one of them: when the k-th exact rank is far below the next estimate, in terms of how much
    * estimates were wrong until then. They may all be wrong by the same, which is no error.
    *
-   * @param ef the width of the walk. A narrow one misses much anyway: it does not pay to look for
+   * @param ef of the walk. A walk with a small ef misses much anyway: it does not pay to look for
    *     what estimates rarely hide
    * @return how many exact ranks were computed
    */

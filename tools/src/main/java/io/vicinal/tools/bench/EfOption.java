@@ -3,8 +3,8 @@ package io.vicinal.tools.bench;
 import io.vicinal.api.HnswParameters;
 import picocli.CommandLine.Option;
 
-/** The width of the search, of commands that search at one. */
-final class WidthOption {
+/** Declares the flag {@code --ef} for the commands that search with one ef. */
+final class EfOption {
   @Option(
       names = "--ef",
       paramLabel = "N",
@@ -12,7 +12,7 @@ final class WidthOption {
   private int ef = HnswParameters.DEFAULT.efSearch();
 
   /**
-   * The width.
+   * The value of the flag.
    *
    * @throws io.vicinal.api.VicinalException if it is not positive
    */

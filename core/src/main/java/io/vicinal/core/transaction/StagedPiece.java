@@ -21,11 +21,11 @@ import java.util.regex.Pattern;
  * header, whose owner is the part | bytes | footer
  * </pre>
  *
- * @param entry of the log that brought them, after which the file is named
+ * @param entry the log entry that carried the bytes, after which the file is named
  * @param segmentFile which file of a segment they continue; none if they are a batch of changes
  * @param checksum of the file
  */
-public record StagedChunk(long entry, Optional<String> segmentFile, FileChecksum checksum) {
+public record StagedPiece(long entry, Optional<String> segmentFile, FileChecksum checksum) {
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
   private static final Pattern NAME = Pattern.compile("staged-(\\d{1,18})\\.bin");
 
@@ -33,14 +33,14 @@ public record StagedChunk(long entry, Optional<String> segmentFile, FileChecksum
    * Writes and syncs a file, in place of one from before a restart; its name is the caller's to
    * sync.
    */
-  public static StagedChunk write(StorageDirectory directory, long entry, Step.Stage step) {
+  public static StagedPiece write(StorageDirectory directory, long entry, Step.Stage step) {
     FileHeader header = new FileHeader(FileKind.STAGED, VERSIONS.newest(), step.header().id());
     directory.delete(file(entry));
     try (ChecksummedOutput output =
         ChecksummedOutput.createFramed(directory, file(entry), header)) {
       output.write(step.content().duplicate());
       output.finish();
-      return new StagedChunk(entry, step.segmentFile(), output.fileChecksum());
+      return new StagedPiece(entry, step.segmentFile(), output.fileChecksum());
     }
   }
 

@@ -6,36 +6,36 @@ import io.vicinal.core.vector.SearchPlan;
 import java.util.Optional;
 
 /**
- * Says how wide a graph is searched. Among well-separated clusters, a foreign query needs many
- * times the ef of a query inside a cluster. A search then begins with the smaller ef, and is
+ * Holds the ef with which a graph is searched. Among well-separated clusters, a foreign query needs
+ * many times the ef of a query inside a cluster. A search then begins with the smaller ef, and is
  * repeated only if its hits are far. Immutable.
  *
  * @param ef of the first search
  * @param foreignEf of the second search; no more than {@code ef} if there is none
  * @param foreign tells foreign queries from others
  */
-public record SearchWidth(int ef, int foreignEf, ForeignRecall foreign) {
+public record SearchEf(int ef, int foreignEf, ForeignRecall foreign) {
   /** A narrower first search pays only if foreign queries need more than so many times its ef. */
   private static final int LEAST_RATIO = 3;
 
   /** One search with an ef. */
-  static SearchWidth of(int ef) {
-    return new SearchWidth(ef, 0, ForeignRecall.NONE);
+  static SearchEf of(int ef) {
+    return new SearchEf(ef, 0, ForeignRecall.NONE);
   }
 
-  /** The width for queries of both kinds; empty if even the first search would be too wide. */
-  static Optional<SearchWidth> of(double ef, double foreignEf, ForeignRecall foreign) {
+  /** The ef for queries of both kinds; empty if even that of the first search is too large. */
+  static Optional<SearchEf> of(double ef, double foreignEf, ForeignRecall foreign) {
     boolean startsNarrow = foreign.radius() > 0 && foreignEf > LEAST_RATIO * ef;
     double first = startsNarrow ? ef : Math.max(ef, foreignEf);
     int second = (int) Math.ceil(Math.min(foreignEf, SearchRequest.MAX_K));
     // Under an infinite widening, the first ef is infinite or NaN. Both fail this test.
     return first <= SearchRequest.MAX_K
-        ? Optional.of(new SearchWidth((int) Math.ceil(first), second, foreign))
+        ? Optional.of(new SearchEf((int) Math.ceil(first), second, foreign))
         : Optional.empty();
   }
 
-  SearchWidth withEf(int other) {
-    return other == ef ? this : new SearchWidth(other, foreignEf, foreign);
+  SearchEf withEf(int other) {
+    return other == ef ? this : new SearchEf(other, foreignEf, foreign);
   }
 
   /**
