@@ -73,8 +73,8 @@ public interface Staging {
   /**
    * Commits the parts, all or none, with {@linkplain TransactionId#properties properties}.
    *
-   * @throws VicinalException also if there are some, unless the collection {@linkplain
-   *     VectorCollection#keepsCommitProperties keeps them}
+   * @throws VicinalException as a commit without properties does; also if properties are given,
+   *     unless the collection {@linkplain VectorCollection#keepsCommitProperties keeps them}
    */
   default WriteResult commit(
       WriterClaim claim,
