@@ -11,29 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares queries with rows that pass by once, and that nobody has to hold: the kernel of k-NN
- * joins. It has the tiles and the bounds of {@link ExactScan}, and leaves it to the {@link Queries}
- * what to keep of the rows that are near enough.
- *
- * <pre>{@code
- * StreamingScan scan = new StreamingScan(Metric.COSINE, dimension, k, null);
- * for (float[] row : rows) {
- *   scan.add(scan.prepare(row));
- *   if (scan.isFull()) scan.compare(queries, numbers);
- * }
- * scan.compare(queries, numbers);
- * }</pre>
+ * Compares blocks on the CPU, with the tiles and the bounds of {@link ExactScan}.
  *
  * <p>With a {@link Reduction}, the tiles compare reduced vectors. The same rows are offered, and
  * more that are too far. The same holds where {@link ScanTiles} compares codes.
  *
- * <p>All vectors have one dimension and finite components, and are not zero under cosine. For one
- * thread.
- *
  * <p>Implementation note: the rows are transposed into panels, and the queries are only copied. So
  * each run of rows can meet other queries at little cost, as the lists of an IVF join do.
  */
-public final class StreamingScan {
+public final class StreamingScan implements BlockScan {
   /** Copying a query costs as much as comparing it with a few dozen rows. */
   private static final int MOST_ROWS = 1024;
 
@@ -87,27 +73,6 @@ public final class StreamingScan {
   @SuppressWarnings("UnusedVariable") // Keeps the compiler from dropping the loads that prefetch.
   private int touched;
 
-  /** Numbered queries, and who chooses their neighbours. */
-  public interface Queries {
-    /** Its components, {@linkplain #prepare prepared} and {@linkplain #reduce reduced}. */
-    float[] vector(int query);
-
-    /** The distance beyond which no row is wanted any more, or infinity. */
-    float farthest(int query);
-
-    /**
-     * Takes a row. Every row within {@link #farthest} is offered, and some that are beyond.
-     *
-     * @param place of the row among those that were added since the last comparison, from 0
-     */
-    void offer(int query, int place, float distance);
-
-    /** Reads the memory that an offer will need, and returns any number that depends on it. */
-    default int prefetch(int query) {
-      return 0;
-    }
-  }
-
   /** The rows of a comparison, by place, where they want neighbours among the queries, too. */
   public interface Rows {
     /** The distance beyond which a row wants no query any more, or infinity. */
@@ -131,8 +96,7 @@ public final class StreamingScan {
     this.offset = reduction == null ? 0 : reduction.dimension();
     this.width = IndexVectors.width(dimension);
     this.compared = reduction == null ? width : offset;
-    // Cosine, too, is compared as a distance around a centre, where codes are more precise.
-    Metric ofTiles = metric == Metric.COSINE ? Metric.EUCLIDEAN : metric;
+    Metric ofTiles = tileMetric();
     this.tiles = this.metric.tiles();
     this.bounds = new RankBounds(ofTiles, compared);
     this.rows =
@@ -150,12 +114,17 @@ public final class StreamingScan {
     this.k = k;
   }
 
+  /** Cosine, too, is compared as a distance around a centre, where codes are more precise. */
+  Metric tileMetric() {
+    return metric.metric() == Metric.COSINE ? Metric.EUCLIDEAN : metric.metric();
+  }
+
   /** Compares floats from now on, so that only a reduction offers rows that are much too far. */
   public void avoidCodes() {
     products.avoidCodes();
   }
 
-  /** A vector in the form that is compared. The argument may be changed and returned. */
+  @Override
   public float[] prepare(float[] vector) {
     metric.prepare(vector, 0, vector.length);
     if (vector.length == offset + width) {
@@ -166,34 +135,29 @@ public final class StreamingScan {
     return padded;
   }
 
-  /** Adds their reduced form to prepared queries, if the scan has a reduction. */
+  /** Adds their reduced form to prepared queries, which a scan with a reduction needs. */
   public void reduce(List<float[]> prepared) {
     if (projector != null) {
       projector.reduce(prepared);
     }
   }
 
-  /** Holds a prepared row until the next comparison; the scan must not be {@link #isFull full}. */
+  @Override
   public void add(float[] row) {
     rows[size++] = row;
   }
 
-  /** Whether a prepared row equals the last one that waits for a comparison. */
+  @Override
   public boolean endsWith(float[] row) {
     return size > 0 && Arrays.equals(rows[size - 1], row);
   }
 
-  /** Whether the rows have to be compared before the next is added. */
+  @Override
   public boolean isFull() {
     return size == rows.length;
   }
 
-  /**
-   * Offers the rows that were added to the queries that they are near to, and forgets them.
-   *
-   * @param asking the numbers of the queries that take part
-   * @return the number of pairs
-   */
+  @Override
   public long compare(Queries queries, int[] asking) {
     return compare(queries, asking, null);
   }
@@ -397,7 +361,7 @@ public final class StreamingScan {
   }
 
   /** A rank of the compared vectors that no pair within a distance exceeds. */
-  private float rankInTiles(float distance) {
+  float rankInTiles(float distance) {
     float rank = metric.greatestRank(distance);
     if (metric.metric() == Metric.COSINE) {
       rank = Math.nextUp(2 * (rank + cosineSlack));

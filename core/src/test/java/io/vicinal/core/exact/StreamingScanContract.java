@@ -42,7 +42,7 @@ public abstract class StreamingScanContract {
     }
   }
 
-  private record Numbered(List<Nearest> all) implements StreamingScan.Queries {
+  private record Numbered(List<Nearest> all) implements BlockScan.Queries {
     @Override
     public float[] vector(int query) {
       return all.get(query).vector();
