@@ -1,5 +1,6 @@
 package io.vicinal.spark.neighbors;
 
+import java.util.function.UnaryOperator;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
@@ -20,7 +21,10 @@ public final class RowVectors {
   /** In place of a dimension, while none is known. */
   public static final int ANY_DIMENSION = -1;
 
-  private final UnsafeProjection projection;
+  /** Leaves a vector that is a column where it is, and computes any other. */
+  private final UnaryOperator<InternalRow> projection;
+
+  private final int ordinal;
   private final VectorType type;
   private final Metric metric;
   private final String role;
@@ -29,7 +33,12 @@ public final class RowVectors {
 
   /** The role, "query" or "target", is for messages. */
   public RowVectors(Expression vector, Seq<Attribute> columns, Metric metric, String role) {
-    this.projection = Projections.of(List.of(vector), columns);
+    int column =
+        vector instanceof Attribute named
+            ? Seqs.toList(columns).stream().map(Attribute::exprId).toList().indexOf(named.exprId())
+            : -1;
+    this.ordinal = Math.max(0, column);
+    this.projection = column < 0 ? Projections.of(List.of(vector), columns)::apply : row -> row;
     this.type = VectorType.of(vector.dataType()).orElseThrow();
     this.metric = metric;
     this.role = role;
@@ -46,10 +55,13 @@ public final class RowVectors {
    */
   public float @Nullable [] of(InternalRow row, int dimension) {
     InternalRow projected = projection.apply(row);
+    if (projected.isNullAt(ordinal)) {
+      return null;
+    }
     // The generic accessor looks up the session's settings for each row.
     Object value =
-        type == VectorType.MLLIB ? projected.get(0, vector.dataType()) : projected.getArray(0);
-    int found = value == null ? 0 : type.dimension(value);
+        type == VectorType.MLLIB ? projected.get(ordinal, vector.dataType()) : projected.getArray(ordinal);
+    int found = type.dimension(value);
     if (found == 0) {
       return null;
     }
