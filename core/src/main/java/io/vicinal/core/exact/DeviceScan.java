@@ -4,6 +4,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.core.device.Device;
 import io.vicinal.core.device.DeviceException;
 import io.vicinal.core.device.Workspace;
+import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.vector.Candidates;
@@ -40,6 +41,11 @@ public final class DeviceScan implements BlockScan {
   private static final int ARRAY_OVERHEAD = 24;
   private static final double ALL = Double.POSITIVE_INFINITY;
 
+  /** So many candidates are rescored together, so that their cache misses overlap. */
+  private static final int GROUP = DistanceKernels.ROWS;
+
+  private static final int[] GROUP_PLACES = {0, 0, 1, 0, 2, 0, 3, 0};
+
   private final Device device;
   private final Observer observer;
   private final StreamingScan cpu;
@@ -49,6 +55,8 @@ public final class DeviceScan implements BlockScan {
   private final int room;
   private final List<float[]> rows = new ArrayList<>();
   private final long[] candidates = new long[Workspace.MOST_KEPT];
+  private final float[][] group = new float[GROUP][];
+  private final float[] ranks = new float[GROUP];
   private float mostSquares;
   private boolean failed;
 
@@ -197,14 +205,19 @@ public final class DeviceScan implements BlockScan {
     private void rescore(HalfProducts products, int slot, int query) {
       double reached = products.coveredRank(slot);
       int count = products.candidates(slot, candidates);
-      for (int i = 0;
-          i < count && products.leastRank(slot, candidates[i]) <= farthestRank(query);
-          i++) {
-        int place = Candidates.node(candidates[i]);
-        float distance =
-            metric.toDistance(metric.rank(vector(query), 0, rows.get(place), 0, width));
-        if (reached == ALL || cpu.rankInTiles(distance) < reached) {
-          offer(query, place, distance);
+      for (int from = 0;
+          from < count && products.leastRank(slot, candidates[from]) <= farthestRank(query);
+          from += GROUP) {
+        int size = Math.min(GROUP, count - from);
+        for (int i = 0; i < GROUP; i++) {
+          group[i] = rows.get(Candidates.node(candidates[from + Math.min(i, size - 1)]));
+        }
+        metric.ranks(vector(query), 0, group, GROUP_PLACES, width, ranks);
+        for (int i = 0; i < size; i++) {
+          float distance = metric.toDistance(ranks[i]);
+          if (reached == ALL || cpu.rankInTiles(distance) < reached) {
+            offer(query, Candidates.node(candidates[from + i]), distance);
+          }
         }
       }
       covered[query] = farthestRank(query) < reached ? ALL : Math.max(covered[query], reached);
