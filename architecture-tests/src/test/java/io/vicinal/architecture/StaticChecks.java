@@ -107,9 +107,11 @@ public final class StaticChecks {
     options.addAll(List.of("--class-path", classes + File.pathSeparator + libraries));
     // The option --release hides incubator modules.
     options.addAll(
-        module.name().equals("simd")
-            ? List.of("--source", "17", "--add-modules", "jdk.incubator.vector")
-            : List.of("--release", "17"));
+        switch (module.name()) {
+          case "simd" -> List.of("--source", "17", "--add-modules", "jdk.incubator.vector");
+          case "gpu" -> List.of("--release", "25");
+          default -> List.of("--release", "17");
+        });
     return options;
   }
 }
