@@ -185,7 +185,7 @@ final class Calibration {
 
   private boolean allowsSymmetry(boolean selfJoin) {
     boolean hinted = settings.hint() == IvfSettings.Hint.SYMMETRIC_LISTS;
-    if (!hinted && (settings.forced() || !selfJoin)) {
+    if (!hinted && (settings.forced() || !selfJoin || costs.gpu() != null)) {
       return false;
     }
     Optional<String> obstacle =
@@ -262,9 +262,9 @@ final class Calibration {
     return pairs / orders.length;
   }
 
-  /** Not with join keys: the axes of one key may not suit another. */
+  /** Not with join keys, since the axes of one key may not suit another; nor on a GPU. */
   private Optional<ReductionChoice.Chosen> reduction(TargetSample targets, double pairs) {
-    if (!task.keys().isEmpty()) {
+    if (!task.keys().isEmpty() || costs.gpu() != null) {
       return Optional.empty();
     }
     List<float[]> vectors = targets.byKey().values().iterator().next();
@@ -278,7 +278,10 @@ final class Calibration {
   }
 
   private Optional<Candidate> graphs(double otherSeconds) {
-    if (!task.keys().isEmpty() || !truth.isConclusive() || settings.wantsLists()) {
+    if (!task.keys().isEmpty()
+        || !truth.isConclusive()
+        || settings.wantsLists()
+        || costs.gpu() != null) {
       return Optional.empty();
     }
     GraphCosts graphs = new GraphCosts(costs, task.parts().spec().k(), settings.tasks());

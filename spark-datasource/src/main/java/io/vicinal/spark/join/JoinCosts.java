@@ -2,9 +2,11 @@ package io.vicinal.spark.join;
 
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.join.DeviceShare;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.spark.ivf.IvfPlanner;
 import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The seconds of a processor that a k-NN join takes, roughly: enough to tell a scan that is ten
@@ -14,8 +16,10 @@ import java.util.OptionalDouble;
  * @param queries rows of the query side, if anything is known of them
  * @param targets likewise
  * @param dimension of the vectors
+ * @param gpu on which Spark's tasks scan; null if they do so on the CPU
  */
-record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) {
+record JoinCosts(
+    OptionalDouble queries, OptionalDouble targets, int dimension, @Nullable DeviceShare gpu) {
   /** Of vectors that no table describes. */
   private static final int USUAL_DIMENSION = 256;
 
@@ -35,6 +39,9 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
 
   /** With fewer queries a task spends more on reading targets than on comparing them. */
   private static final int FEW_QUERIES = 1024;
+
+  /** On a GPU, it takes so many times the queries before the merge costs more than reading. */
+  private static final int FEW_ON_A_GPU = 8;
 
   /** Fewer targets are not worth a merge, nor are fewer for each query. */
   private static final int MANY_TARGETS = 100_000;
@@ -60,7 +67,7 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
     return tasks * (int) Math.max(1, Math.min(MOST_SAMPLED_WAVES, waves));
   }
 
-  /** The costs of a join. */
+  /** The costs of a join without a GPU. */
   static JoinCosts of(NearestJoin join, IndexAccess access) {
     int dimension =
         access instanceof IndexAccess.Open open
@@ -73,7 +80,13 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
     return new JoinCosts(
         RowCounts.of(join.queries(), dimension),
         RowCounts.of(join.targets(), dimension),
-        dimension);
+        dimension,
+        null);
+  }
+
+  /** These costs where tasks have a GPU, if it is not null. */
+  JoinCosts with(@Nullable DeviceShare share) {
+    return new JoinCosts(queries, targets, dimension, share);
   }
 
   /** The rows of the larger side, if both are known. */
@@ -85,12 +98,12 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
 
   /** Those of an IVF join of the estimated sides. */
   IvfCosts estimated() {
-    return new IvfCosts(queries.orElse(MANY), targets.orElse(MANY), dimension);
+    return new IvfCosts(queries.orElse(MANY), targets.orElse(MANY), dimension, gpu);
   }
 
   /** Of reading the targets into Spark, and comparing all pairs there. */
   double scan() {
-    return SHUFFLES + targets.orElse(MANY) * (READ_ROW + READ_COMPONENT * dimension) + allPairs();
+    return SHUFFLES + targets.orElse(MANY) * (READ_ROW + READ_COMPONENT * dimension) + inTasks();
   }
 
   /** Of searching an index, which compares all pairs itself where it must or that is cheaper. */
@@ -101,6 +114,12 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
     return index.cost(found + queries.orElse(MANY) * ANSWER_QUERY);
   }
 
+  private double inTasks() {
+    return gpu == null
+        ? allPairs()
+        : estimated().exact(queries.orElse(MANY) * targets.orElse(MANY));
+  }
+
   private double allPairs() {
     return queries.orElse(MANY) * targets.orElse(MANY) * dimension * COMPARE_COMPONENT;
   }
@@ -108,7 +127,7 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
   /** Whether a scan had better leave the targets where they are, and send the queries around. */
   boolean hasFewQueries(int tasks) {
     double few = queries.orElse(Double.POSITIVE_INFINITY);
-    return few < (double) tasks * FEW_QUERIES
+    return few < (double) tasks * FEW_QUERIES * (gpu == null ? 1 : FEW_ON_A_GPU)
         && targets.orElse(MANY) >= Math.max(MANY_TARGETS, few * TARGETS_OF_A_QUERY);
   }
 
@@ -118,8 +137,7 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
       return tasks;
     }
     double waves =
-        Math.min(
-            allPairs() / tasks / LONGEST_TASK, queries.getAsDouble() / tasks / FEW_QUERIES / 8);
+        Math.min(inTasks() / tasks / LONGEST_TASK, queries.getAsDouble() / tasks / FEW_QUERIES / 8);
     return tasks * (int) Math.max(1, Math.ceil(waves));
   }
 

@@ -1,6 +1,5 @@
 package io.vicinal.spark.neighbors;
 
-import java.util.function.UnaryOperator;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
@@ -9,10 +8,10 @@ import io.vicinal.spark.functions.Components;
 import io.vicinal.spark.functions.VectorType;
 import io.vicinal.spark.interop.Seqs;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 
@@ -60,7 +59,9 @@ public final class RowVectors {
     }
     // The generic accessor looks up the session's settings for each row.
     Object value =
-        type == VectorType.MLLIB ? projected.get(ordinal, vector.dataType()) : projected.getArray(ordinal);
+        type == VectorType.MLLIB
+            ? projected.get(ordinal, vector.dataType())
+            : projected.getArray(ordinal);
     int found = type.dimension(value);
     if (found == 0) {
       return null;

@@ -1,6 +1,7 @@
 package io.vicinal.spark.neighbors.scan;
 
 import io.vicinal.core.exact.Reduction;
+import io.vicinal.core.join.DeviceShare;
 import io.vicinal.spark.neighbors.Cell;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinTask;
@@ -10,6 +11,7 @@ import io.vicinal.spark.neighbors.PartialRows;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.spark.SparkContext;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -22,6 +24,7 @@ public final class TargetScan implements NeighborSource {
   private final int blockMegabytes;
   private final Scope scope;
   private final @Nullable Reduction reduction;
+  private final @Nullable TaskGpu gpu;
 
   /** Which targets of its key a query is compared with. */
   public enum Scope {
@@ -37,11 +40,13 @@ public final class TargetScan implements NeighborSource {
   }
 
   /** A scan whose tasks hold up to so many MiB of queries and their neighbours at a time. */
-  public TargetScan(int blockMegabytes, Scope scope) {
-    this(blockMegabytes, scope, null);
+  public TargetScan(int blockMegabytes, Scope scope, @Nullable TaskGpu gpu) {
+    this(blockMegabytes, scope, null, gpu);
   }
 
-  private TargetScan(int blockMegabytes, Scope scope, @Nullable Reduction reduction) {
+  private TargetScan(
+      int blockMegabytes, Scope scope, @Nullable Reduction reduction, @Nullable TaskGpu gpu) {
+    this.gpu = gpu;
     this.blockMegabytes = blockMegabytes;
     this.scope = scope;
     this.reduction = reduction;
@@ -50,13 +55,13 @@ public final class TargetScan implements NeighborSource {
   /** Returns the task, whose source must be a scan, with another scope. */
   public static JoinTask withScope(JoinTask task, Scope scope) {
     TargetScan scan = (TargetScan) task.source();
-    return task.withSource(new TargetScan(scan.blockMegabytes, scope, scan.reduction));
+    return task.withSource(new TargetScan(scan.blockMegabytes, scope, scan.reduction, scan.gpu));
   }
 
   /** Returns the task, whose source must be a scan, on reduced vectors. */
   public static JoinTask withReduction(JoinTask task, Reduction reduction) {
     TargetScan scan = (TargetScan) task.source();
-    return task.withSource(new TargetScan(scan.blockMegabytes, scan.scope, reduction));
+    return task.withSource(new TargetScan(scan.blockMegabytes, scan.scope, reduction, scan.gpu));
   }
 
   /**
@@ -70,6 +75,16 @@ public final class TargetScan implements NeighborSource {
     ScanCursor cursor =
         new ScanCursor(task.withWholeQueries(), cell, (TargetScan) task.source(), mirrored);
     return new PartialRows(cursor, task, cell.targetPart(), task.metrics().partialRows());
+  }
+
+  /** What the planner expects of a GPU for a task whose source is a scan; null for none. */
+  public static @Nullable DeviceShare gpuOf(JoinTask task) {
+    TaskGpu gpu = ((TargetScan) task.source()).gpu;
+    return gpu == null ? null : gpu.share();
+  }
+
+  Optional<TaskGpu> gpu() {
+    return Optional.ofNullable(gpu);
   }
 
   Scope scope() {
@@ -104,12 +119,13 @@ public final class TargetScan implements NeighborSource {
     return other instanceof TargetScan that
         && blockMegabytes == that.blockMegabytes
         && scope == that.scope
-        && Objects.equals(reduction, that.reduction);
+        && Objects.equals(reduction, that.reduction)
+        && Objects.equals(gpu, that.gpu);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(blockMegabytes, scope.name(), reduction);
+    return Objects.hash(blockMegabytes, scope.name(), reduction, gpu);
   }
 
   @Override
@@ -117,6 +133,7 @@ public final class TargetScan implements NeighborSource {
     return (scope == Scope.ALL ? "exact scan" : "scan")
         + " in blocks of up to "
         + blockMegabytes
-        + " MiB";
+        + " MiB"
+        + (gpu == null ? "" : " " + gpu);
   }
 }
