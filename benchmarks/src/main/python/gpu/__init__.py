@@ -1,0 +1,1 @@
+"""Measures joins on a GPU; docs/benchmarks/gpu.md gives the commands."""
