@@ -66,7 +66,7 @@ public final class KeyIndex {
   }
 
   /** An index of these keys, in any order; {@code rows[i]} is the row of {@code keys[i]}. */
-  static KeyIndex of(long[] keys, int[] rows) {
+  public static KeyIndex of(long[] keys, int[] rows) {
     Integer[] order = new Integer[keys.length];
     Arrays.setAll(order, i -> i);
     Arrays.sort(

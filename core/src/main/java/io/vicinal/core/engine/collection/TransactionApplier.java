@@ -8,6 +8,7 @@ import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.engine.write.EvictedRows;
+import io.vicinal.core.engine.write.KeyHolders;
 import io.vicinal.core.engine.write.ViewDraft;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
@@ -185,9 +186,10 @@ final class TransactionApplier {
     if (action == CommitDecision.Action.REPLACE) {
       draft.clear();
     }
+    KeyHolders holders = draft.holdersOf(segments);
     for (HeldBatch part : parts) {
       if (part.isSegment()) {
-        draft.add(segments.remove(), ForeignRows.read(part, directory), rules);
+        draft.add(segments.remove(), holders, ForeignRows.read(part, directory), rules);
       } else {
         part.pieces().forEach(piece -> write(draft, read(part, piece).under(rules)));
       }

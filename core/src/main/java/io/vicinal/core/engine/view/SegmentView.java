@@ -121,6 +121,12 @@ public record SegmentView(
     return RoaringBitmap.flip(deleted, 0L, rows.count());
   }
 
+  /** Whether a row that exists has an id. */
+  public boolean holds(RecordId id) {
+    int row = segment.find(id, rows);
+    return row >= 0 && isLive(row);
+  }
+
   /** The rows that exist and have one of the ids. */
   public RoaringBitmap live(Set<RecordId> ids) {
     RoaringBitmap found = new RoaringBitmap();

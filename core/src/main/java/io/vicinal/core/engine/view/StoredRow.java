@@ -12,7 +12,6 @@ import io.vicinal.core.rows.RowVerifier;
 import io.vicinal.core.rows.Rows;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ public record StoredRow(VectorSchemaRoot columns, int row, @Nullable RowGroup ro
 
   /** Whether an id addresses a row. */
   public static boolean exists(List<SegmentView> segments, RecordId id) {
-    return segments.stream().anyMatch(segment -> !segment.live(Set.of(id)).isEmpty());
+    return segments.stream().anyMatch(segment -> segment.holds(id));
   }
 
   /** This row, after all its values were verified. */

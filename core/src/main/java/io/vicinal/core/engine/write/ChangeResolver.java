@@ -17,8 +17,10 @@ import io.vicinal.core.transaction.DocumentRules;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
@@ -208,8 +210,10 @@ final class ChangeResolver {
    * since, or are older than their documents.
    *
    * @param ids of those records; asked for only if the rules need them
+   * @param holders the place of the segment that has the present record of an id, if any has
    */
-  Predicate<StoredRow> outdatedAmong(Supplier<List<RecordId>> ids, DocumentRules rules) {
+  Predicate<StoredRow> outdatedAmong(
+      Supplier<List<RecordId>> ids, DocumentRules rules, Function<RecordId, OptionalInt> holders) {
     if (schema.versionField().isEmpty()) {
       return row -> false;
     }
@@ -218,9 +222,9 @@ final class ChangeResolver {
         new DocumentResolver(
             schema, rules, records, DocumentChunks.around(chunks, schema, records, budget));
     return row -> {
-      Optional<StoredRow> present = records.find(row.id());
-      return present.isPresent()
-          ? records.isOlder(row, present.get())
+      OptionalInt holder = holders.apply(row.id());
+      return holder.isPresent()
+          ? records.isOlder(row, records.findIn(holder.getAsInt(), row.id()).orElseThrow())
           : isOutdated(row.id(), records.version(row), documents);
     };
   }

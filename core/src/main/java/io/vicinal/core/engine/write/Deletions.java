@@ -24,14 +24,22 @@ final class Deletions {
   /** Deletes the row that an id addresses; says whether there was one. */
   boolean delete(RecordId id) {
     for (int s = segments.size() - 1; s >= 0; s--) {
-      SegmentView segment = segments.get(s);
-      int row = segment.segment().find(id, segment.rows());
-      if (row >= 0 && !bitmaps.get(s).contains(row)) {
-        add(s, row);
+      if (deleteIn(s, id)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Deletes the row of an id if one segment has it; says whether it did. */
+  boolean deleteIn(int place, RecordId id) {
+    SegmentView segment = segments.get(place);
+    int row = segment.segment().find(id, segment.rows());
+    boolean exists = row >= 0 && !bitmaps.get(place).contains(row);
+    if (exists) {
+      add(place, row);
+    }
+    return exists;
   }
 
   private void add(int segment, int row) {

@@ -65,6 +65,12 @@ final class PendingRecords {
     return earlier != null ? earlier : StoredRow.find(before, id, rowGroups);
   }
 
+  /** The record of an id in the segment at a place, as it was before the entry. */
+  Optional<StoredRow> findIn(int place, RecordId id) {
+    rowGroups.trim();
+    return StoredRow.find(before.subList(place, place + 1), id, rowGroups);
+  }
+
   StoredRow verified(StoredRow row) {
     return row.verified(verifier);
   }

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.schema.SchemaVersion;
@@ -9,6 +10,7 @@ import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.key.Keys;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.rows.OpenRowGroups;
 import io.vicinal.core.rows.RowGroup;
@@ -21,10 +23,13 @@ import io.vicinal.core.transaction.DocumentRules;
 import io.vicinal.core.transaction.Writers;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -198,15 +203,22 @@ public final class ViewDraft implements AutoCloseable {
         : Optional.empty();
   }
 
+  /** Prepares to {@link #add} all these segments, in this order. */
+  public KeyHolders holdersOf(Collection<SealedSegment> staged) {
+    return KeyHolders.of(segments, staged);
+  }
+
   /**
    * Upserts the rows of a segment, whose ids all differ, by taking it over.
    *
+   * @param holders of the segments that this draft adds, among which this one is the next
    * @param foreign the rows that other shards take; they are deleted here from the start
    */
-  public void add(SealedSegment segment, BitSet foreign, DocumentRules rules) {
+  public void add(SealedSegment segment, KeyHolders holders, BitSet foreign, DocumentRules rules) {
     added.add(segment);
     ChangeResolver resolution = resolver();
     Deletions replaced = new Deletions(segments);
+    Function<RecordId, OptionalInt> holder = id -> holder(id, holders);
     RoaringBitmap outdated = new RoaringBitmap();
     Rows rows = new SegmentView(segment, segment.rows(), outdated).as(version).rows();
     try (OpenRowGroups own = new OpenRowGroups()) {
@@ -220,17 +232,20 @@ public final class ViewDraft implements AutoCloseable {
         int to = Math.min(rows.count(), from + ROWS_PER_LOOKUP);
         Predicate<StoredRow> isOutdated =
             resolution.outdatedAmong(
-                () -> IntStream.range(from, to).mapToObj(rowAt).map(StoredRow::id).toList(), rules);
+                () -> IntStream.range(from, to).mapToObj(rowAt).map(StoredRow::id).toList(),
+                rules,
+                holder);
         for (int row = from; row < to; row++) {
           StoredRow stored = rowAt.apply(row);
+          RecordId id = stored.id();
           if (foreign.get(row)) {
             outdated.add(row);
             // A mutable partition key may have kept the record here until now.
-            replaced.delete(stored.id());
+            holder.apply(id).ifPresent(place -> replaced.deleteIn(place, id));
           } else if (isOutdated.test(stored)) {
             outdated.add(row);
           } else {
-            replaced.delete(stored.id());
+            holder.apply(id).ifPresent(place -> replaced.deleteIn(place, id));
             upserted++;
           }
         }
@@ -238,6 +253,14 @@ public final class ViewDraft implements AutoCloseable {
     }
     segments = new ArrayList<>(replaced.applied());
     segments.add(segments.size() - 1, new SegmentView(segment, segment.rows(), outdated));
+  }
+
+  /** The place of the segment that has the present record of an id of the next staged segment. */
+  private OptionalInt holder(RecordId id, KeyHolders holders) {
+    return holders
+        .before(segments.size() - 1, Keys.of(id))
+        .filter(place -> segments.get(place).holds(id))
+        .findFirst();
   }
 
   /** Deletes every record, and forgets all versions. The next checkpoint drops their segments. */
