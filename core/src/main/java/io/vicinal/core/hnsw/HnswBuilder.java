@@ -177,8 +177,12 @@ public final class HnswBuilder implements VectorIndexBuilder {
   /** Appends and links rows, and calls {@code before} as {@link #link} does. */
   public void addAll(
       VectorSource source, int count, Executor executor, int threads, IntConsumer before) {
+    addAll(source, count, new SharedWork("building an index", executor, threads), before);
+  }
+
+  void addAll(VectorSource source, int count, SharedWork work, IntConsumer before) {
     store(source, count);
-    link(vectors.size(), new SharedWork("building an index", executor, threads), before);
+    link(vectors.size(), work, before);
   }
 
   @Override
@@ -237,7 +241,7 @@ public final class HnswBuilder implements VectorIndexBuilder {
     if (bulk.link(IntStream.range(first, upTo).toArray(), upTo, work, before)) {
       return;
     }
-    chooseQuantization(upTo);
+    chooseQuantization(upTo, work);
     work.each(
         first,
         upTo,
@@ -247,13 +251,13 @@ public final class HnswBuilder implements VectorIndexBuilder {
         });
   }
 
-  private void chooseQuantization(int rows) {
+  private void chooseQuantization(int rows, SharedWork work) {
     if (choice == null || index.isSettled() || !choice.isDue(vectors.size())) {
       return;
     }
-    QuantizedVectors chosen = choice.choose(vectors, scratches.another());
+    QuantizedVectors chosen = choice.choose(vectors, scratches.another(1), work);
     if (chosen != null) {
-      chosen.setAll(vectors, rows, () -> {});
+      chosen.setAll(vectors, rows, work, () -> {});
     }
     index.buildOn(chosen);
   }

@@ -32,7 +32,6 @@ import io.vicinal.core.quantization.CodesFile;
 import io.vicinal.core.quantization.CodesVerifier;
 import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.vector.IndexVectors;
-import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.TablePlace;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,13 +74,8 @@ public final class HnswFormat implements VectorIndexFormat {
   @Override
   public VectorIndex write(DenseColumn column, BuildOptions options, IndexOutput output) {
     HnswBuilder builder = HnswBuilder.create(column.field(), SEED, column.size());
-    SharedWork work = options.work();
     builder.addAll(
-        column.vectors(),
-        column.size(),
-        work.executor(),
-        work.threads(),
-        row -> options.beforeRow().run());
+        column.vectors(), column.size(), options.work(), row -> options.beforeRow().run());
     return store(builder.index(), column, options, output);
   }
 
@@ -101,7 +95,7 @@ public final class HnswFormat implements VectorIndexFormat {
       }
     }
     VectorField field = merged(column.field(), options.memory());
-    HnswIndex merged = HnswMerge.merge(field, graphs, column.vectors(), options.beforeRow());
+    HnswIndex merged = HnswMerge.merge(field, graphs, column.vectors(), options);
     return store(merged, column, options, output);
   }
 
@@ -117,8 +111,7 @@ public final class HnswFormat implements VectorIndexFormat {
             ? List.of(GraphPart.renumbered(index.graph(), ordinals))
             : List.of();
     VectorField field = merged(column.field(), options.memory());
-    HnswIndex extended =
-        HnswMerge.merge(field, parts, column.size(), column.vectors(), options.beforeRow());
+    HnswIndex extended = HnswMerge.merge(field, parts, column.size(), column.vectors(), options);
     return store(extended, column, options, output);
   }
 
@@ -153,9 +146,9 @@ public final class HnswFormat implements VectorIndexFormat {
         (directory, name, owner) ->
             HnswGraphFile.write(index.graph(), index.vectors(), directory, name, owner));
     if (options.memory() != BuildMemory.FRUGAL) {
-      index.quantize(column.field(), options.beforeRow());
+      index.quantize(column.field(), options);
     }
-    index.calibrate(column.size(), options.beforeRow());
+    index.calibrate(column.size(), options);
     if (!index.calibration().recall().isEmpty()) {
       output.metadata(
           CalibrationJson.write(index.calibration())
@@ -170,7 +163,7 @@ public final class HnswFormat implements VectorIndexFormat {
               CodesFile.write(codes, index.vectors(), directory, name, owner));
     }
     return column.field().storage() == Storage.MAPPED || index.isMapped()
-        ? index.mapped(column.vectors())
+        ? index.mapped(column.vectors(), options.work())
         : index.trimmed();
   }
 

@@ -21,6 +21,7 @@ import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.PreparedFilter;
@@ -38,6 +39,7 @@ import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.ScratchPool;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.Selectivity;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.TablePlace;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Map;
@@ -154,7 +156,11 @@ public final class HnswIndex implements VectorIndex, IndexView {
    *     search, from memory that may have to be kept mapped for them: that is their callers' duty
    */
   public HnswIndex mapped(VectorSource source) {
-    return complete(MappedVectors.of(vectors.metric(), dimension(), size(), source));
+    return mapped(source, SharedWork.onCaller("mapping vectors"));
+  }
+
+  HnswIndex mapped(VectorSource source, SharedWork work) {
+    return complete(MappedVectors.of(vectors.metric(), dimension(), size(), source, work));
   }
 
   private HnswIndex complete(IndexVectors rows) {
@@ -263,21 +269,25 @@ public final class HnswIndex implements VectorIndex, IndexView {
    *     index stays as it was
    */
   public void quantize(VectorField field, Runnable beforeRow) {
+    quantize(field, BuildOptions.onCaller(beforeRow));
+  }
+
+  /** As {@link #quantize(VectorField, Runnable)}, on the threads of a build. */
+  void quantize(VectorField field, BuildOptions options) {
     if (QuantizationChoice.isDue(field, size())) {
-      quantize(field.name(), field.quantization(), beforeRow);
+      quantize(field.name(), field.quantization(), options);
     }
   }
 
   /** Codes the vectors of all rows, however little memory the vectors take. */
   void quantize(String field, Quantization wanted) {
-    quantize(field, wanted, () -> {});
+    quantize(field, wanted, BuildOptions.onCaller(() -> {}));
   }
 
-  private void quantize(String field, Quantization wanted, Runnable beforeRow) {
+  private void quantize(String field, Quantization wanted, BuildOptions options) {
     requireLinked();
     codes =
-        new QuantizationChoice(field, wanted, this, builtOn, searcher, scratches, beforeRow)
-            .choose();
+        new QuantizationChoice(field, wanted, this, builtOn, searcher, scratches, options).choose();
     buildOn(codes);
     calibrator.forget();
   }
@@ -301,7 +311,12 @@ public final class HnswIndex implements VectorIndex, IndexView {
    */
   @Override
   public void calibrate(int rows, Runnable beforeRow) {
-    calibrator.run(Math.min(rows, linked()), beforeRow);
+    calibrate(rows, BuildOptions.onCaller(beforeRow));
+  }
+
+  /** As {@link #calibrate(int, Runnable)}, on the threads of a build. */
+  void calibrate(int rows, BuildOptions options) {
+    calibrator.run(Math.min(rows, linked()), options);
   }
 
   /** Whether no search was tried, or when the first rows were less than two thirds as many. */

@@ -15,6 +15,7 @@ import io.vicinal.core.hnsw.merge.GraphCopy;
 import io.vicinal.core.hnsw.merge.GraphPart;
 import io.vicinal.core.hnsw.merge.OldNeighbors;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.quantization.CoderTraining;
 import io.vicinal.core.quantization.QuantizedVectors;
@@ -30,11 +31,12 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the live rows of several indexes into one. One thread.
+ * Merges the live rows of several indexes into one, on the threads of a build.
  *
  * <p>The graph of the part with the most live rows is kept, without its deleted nodes. The rows of
  * the others are linked in bulk; where they are few they are inserted, and their old graphs say
@@ -57,7 +59,17 @@ public final class HnswMerge {
   /** For each row: its new number, those of deleted rows, its tree, length and marks. */
   private static final int SCRATCH_BYTES = 24;
 
+  /**
+   * Consecutive rows that a thread inserts. Rows that are inserted at the same time may miss each
+   * other, and near duplicates are often consecutive.
+   */
+  private static final int SHARE = 64;
+
+  /** For the same reason, a small graph gets one thread for so many rows. */
+  private static final int ROWS_PER_THREAD = 512;
+
   private final List<GraphPart> parts;
+  private final SharedWork work;
   private final Runnable beforeRow;
   private final IndexVectors vectors;
   private final IndexVectors linkedOn;
@@ -66,24 +78,27 @@ public final class HnswMerge {
   private final HnswInserter inserter;
   private final @Nullable InsertionQuantization codeChoice;
   private final Scratch.Pool scratches;
-  private final Scratch scratch;
 
   /** What walks go on, if not on vectors. */
   private @Nullable QuantizedVectors codes;
 
   private HnswMerge(
-      VectorField field, List<GraphPart> parts, int rows, VectorSource source, Runnable beforeRow) {
+      VectorField field,
+      List<GraphPart> parts,
+      int rows,
+      VectorSource source,
+      BuildOptions options) {
     this.parts = parts;
-    this.beforeRow = beforeRow;
-    this.vectors = vectors(field, rows, source, beforeRow);
+    this.work = options.work().atMost(Math.max(1, rows / ROWS_PER_THREAD));
+    this.beforeRow = options.beforeRow();
+    this.vectors = vectors(field, rows, source, options);
     this.linkedOn = LogPolarVectors.forLinking(vectors);
     this.graph = new HnswGraph(field.hnsw(), rows, rows);
     this.links = new GraphLinks(graph);
     this.inserter = new HnswInserter(graph, linkedOn, links);
     int degree = Math.max(field.hnsw().maxM(), field.hnsw().maxM0());
     this.codeChoice = usesCodes(field) ? InsertionQuantization.of(field, rows, rows) : null;
-    this.scratches = new Scratch.Pool(1, degree, linkedOn);
-    this.scratch = scratches.borrow();
+    this.scratches = new Scratch.Pool(work.threads(), degree, linkedOn);
   }
 
   /**
@@ -91,25 +106,32 @@ public final class HnswMerge {
    *
    * @param parts of the field; nobody adds rows to them
    * @param rows has the vectors of the live rows of all parts, in the order of the parts
-   * @param beforeRow is called before the work for a row; what it throws ends the merge
+   * @param options has the threads; the field, and not these, says where the vectors are kept
    * @return an index that is to be {@linkplain HnswIndex#quantize coded} and tried. It has copies
    *     of the vectors if the field's storage is memory; otherwise it reads them from {@code rows}
    */
   public static HnswIndex merge(
-      VectorField field, List<IndexPart<HnswIndex>> parts, VectorSource rows, Runnable beforeRow) {
+      VectorField field,
+      List<IndexPart<HnswIndex>> parts,
+      VectorSource rows,
+      BuildOptions options) {
     List<GraphPart> graphs = new ArrayList<>();
     int count = 0;
     for (IndexPart<HnswIndex> part : parts) {
       graphs.add(GraphPart.of(part.index().graph(), part.isLive(), count));
       count += graphs.get(graphs.size() - 1).live();
     }
-    return merge(field, graphs, count, rows, beforeRow);
+    return merge(field, graphs, count, rows, options);
   }
 
   /** Merges graphs into an index of {@code count} rows, some of which may be in no part. */
   static HnswIndex merge(
-      VectorField field, List<GraphPart> parts, int count, VectorSource rows, Runnable beforeRow) {
-    HnswMerge merge = new HnswMerge(field, parts, count, rows, beforeRow);
+      VectorField field,
+      List<GraphPart> parts,
+      int count,
+      VectorSource rows,
+      BuildOptions options) {
+    HnswMerge merge = new HnswMerge(field, parts, count, rows, options);
     merge.run();
     // Codes that are handed on save coding again, but stay on the heap while others are tried.
     boolean isFrugal = field.storage() == Storage.MAPPED;
@@ -119,8 +141,8 @@ public final class HnswMerge {
   }
 
   /**
-   * The most heap that merging so many live rows and then coding them takes, the merged index
-   * included, and the parts not. An estimate that errs on the high side.
+   * The most heap that merging so many live rows and then coding them takes on one thread, the
+   * merged index included, and the parts not. An estimate that errs on the high side.
    */
   public static long memoryNeeded(VectorField field, int rows) {
     HnswParameters hnsw = field.hnsw();
@@ -154,17 +176,12 @@ public final class HnswMerge {
   }
 
   private static IndexVectors vectors(
-      VectorField field, int rows, VectorSource source, Runnable beforeRow) {
+      VectorField field, int rows, VectorSource source, BuildOptions options) {
     MetricDistance metric = MetricDistance.of(field.metric());
-    if (field.storage() != Storage.MEMORY) {
-      return MappedVectors.of(metric, field.dimension(), rows, source);
-    }
-    HeapVectors copies = new HeapVectors(metric, field.dimension(), rows);
-    for (int row = 0; row < rows; row++) {
-      beforeRow.run();
-      copies.append(source, row);
-    }
-    return copies;
+    return field.storage() == Storage.MEMORY
+        ? HeapVectors.of(
+            metric, field.dimension(), rows, source, options.work(), options.beforeRow())
+        : MappedVectors.of(metric, field.dimension(), rows, source, options.work());
   }
 
   private void run() {
@@ -173,15 +190,14 @@ public final class HnswMerge {
     BitSet others = new BitSet(count);
     others.set(0, count);
     if (kept != null) {
-      new GraphCopy(kept, graph, linkedOn, links, beforeRow).run(scratch);
+      new GraphCopy(kept, graph, linkedOn, links, beforeRow).run(scratches, work);
       IntStream.range(0, kept.size())
           .filter(kept::isLinked)
           .map(kept::number)
           .forEach(others::clear);
     }
-    SharedWork alone = SharedWork.onCaller("merging indexes");
     if (!new BulkLinker(graph, linkedOn, links, inserter, scratches)
-        .link(others.stream().toArray(), count, alone, row -> beforeRow.run())) {
+        .link(others.stream().toArray(), count, work, row -> beforeRow.run())) {
       insertOneByOne(kept);
     }
   }
@@ -190,10 +206,10 @@ public final class HnswMerge {
     int count = vectors.size();
     codes =
         codeChoice != null && codeChoice.isDue(count)
-            ? codeChoice.choose(vectors, scratches)
+            ? codeChoice.choose(vectors, scratches, work)
             : null;
     if (codes != null) {
-      codes.setAll(vectors, count, beforeRow);
+      codes.setAll(vectors, count, work, beforeRow);
     }
     if (kept != null) {
       insertCopies(kept);
@@ -211,12 +227,31 @@ public final class HnswMerge {
     for (GraphPart part : parts) {
       IntStream.range(0, part.size()).filter(part::isLive).map(part::number).forEach(inParts::set);
     }
-    for (int row = inParts.nextClearBit(0);
-        row < vectors.size();
-        row = inParts.nextClearBit(row + 1)) {
-      beforeRow.run();
-      inserter.insert(row, codes, scratch);
-    }
+    eachShare(
+        vectors.size(),
+        (from, to, scratch) -> {
+          for (int row = from; row < to; row++) {
+            if (!inParts.get(row)) {
+              beforeRow.run();
+              inserter.insert(row, codes, scratch);
+            }
+          }
+        });
+  }
+
+  private interface Step {
+    void take(int from, int to, Scratch scratch);
+  }
+
+  private void eachShare(int count, Step step) {
+    work.eachShare(
+        count,
+        SHARE,
+        (from, to) -> {
+          Scratch scratch = scratches.borrow();
+          step.take(from, to, scratch);
+          scratches.giveBack(scratch);
+        });
   }
 
   /** The part whose graph is kept, if that pays for one: vectors are compared until it is found. */
@@ -237,41 +272,53 @@ public final class HnswMerge {
 
   /** How many nodes are linked to a parent with their vector, where they should be copies of it. */
   private int equalToParents(GraphPart part) {
-    int equal = 0;
-    for (int node = 0; node < part.size(); node++) {
-      int parent = part.graph().parent(node);
-      if (part.isLinked(node)
-          && parent != IntTable.NONE
-          && part.isLive(parent)
-          && scratch.vectorQuery.ofRow(part.number(node)).isEqualTo(part.number(parent))) {
-        equal++;
-      }
-    }
-    return equal;
+    LongAdder equal = new LongAdder();
+    eachShare(
+        part.size(),
+        (from, to, scratch) -> {
+          for (int node = from; node < to; node++) {
+            int parent = part.graph().parent(node);
+            if (part.isLinked(node)
+                && parent != IntTable.NONE
+                && part.isLive(parent)
+                && scratch.vectorQuery.ofRow(part.number(node)).isEqualTo(part.number(parent))) {
+              equal.increment();
+            }
+          }
+        });
+    return equal.intValue();
   }
 
   /** Inserts what the kept graph has below nodes, some of which may be deleted. */
   private void insertCopies(GraphPart part) {
+    // On one thread: equal rows whose original is deleted would miss each other.
+    Scratch scratch = scratches.borrow();
     for (int node = 0; node < part.size(); node++) {
       if (part.isLive(node) && part.isCopy(node)) {
         beforeRow.run();
         inserter.insert(part.number(node), codes, scratch);
       }
     }
+    scratches.giveBack(scratch);
   }
 
   private void insert(GraphPart part) {
     OldNeighbors neighbors = new OldNeighbors(part);
-    for (int node = 0; node < part.size(); node++) {
-      if (part.isLive(node)) {
-        beforeRow.run();
-        int near = neighbors.nearest(node, scratch);
-        if (near == IntTable.NONE) {
-          inserter.insert(part.number(node), codes, scratch);
-        } else {
-          inserter.insertNear(part.number(node), near, codes, scratch);
-        }
-      }
-    }
+    eachShare(
+        part.size(),
+        (from, to, scratch) -> {
+          for (int node = from; node < to; node++) {
+            if (part.isLive(node)) {
+              beforeRow.run();
+              int near = neighbors.nearest(node, scratch);
+              if (near == IntTable.NONE) {
+                inserter.insert(part.number(node), codes, scratch);
+              } else {
+                inserter.insertNear(part.number(node), near, codes, scratch);
+              }
+              neighbors.inserted(node);
+            }
+          }
+        });
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.kmeans.KMeans;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.stream.IntStream;
  * Draws <em>foreign</em> queries, with which an index calibrates its recall. They are random points
  * between the clusters of the rows, where questions and single words lie. Half of a query's
  * variance comes from a sum of rows with random signs, which has the covariance of the rows but
- * none of their clusters. The other half is the same in all directions. For one thread.
+ * none of their clusters. The other half is the same in all directions. For one caller.
  */
 public final class ForeignQueries {
   /** A sum of few rows lies near their near duplicates, whose search is too easy. */
@@ -28,6 +29,9 @@ public final class ForeignQueries {
 
   /** The share of a search's misses that a trial may have, since real queries can be harder. */
   private static final double MISSED = 0.7;
+
+  /** Rows that a thread measures at a time. */
+  private static final int SHARE = 256;
 
   private final IndexVectors vectors;
   private final float[] centre;
@@ -54,17 +58,33 @@ public final class ForeignQueries {
    * Returns so many queries, prepared for the metric. It leaves out points that are no valid query.
    *
    * @param sample the ordinals of the rows to mix
+   * @param work the queries do not depend on its threads
    */
-  public List<float[]> draw(int count, int[] sample) {
-    float[] weights =
-        weights(Arrays.stream(sample).mapToDouble(row -> squares(centred(row))).toArray());
-    float[][] sums = new float[count][vectors.dimension()];
-    for (int i = 0; i < sample.length; i++) {
-      float[] row = centred(sample[i]);
-      for (float[] sum : sums) {
-        KMeans.addTo(sum, row, random.nextBoolean() ? weights[i] : -weights[i]);
-      }
+  public List<float[]> draw(int count, int[] sample, SharedWork work) {
+    double[] squares = new double[sample.length];
+    work.eachShare(
+        sample.length,
+        SHARE,
+        (from, to) ->
+            IntStream.range(from, to).forEach(i -> squares[i] = squares(centred(sample[i]))));
+    float[] weights = weights(squares);
+    boolean[] isAdded = new boolean[sample.length * count];
+    for (int i = 0; i < isAdded.length; i++) {
+      isAdded[i] = random.nextBoolean();
     }
+    float[][] sums = new float[count][vectors.dimension()];
+    // A share reads all rows of the sample, so each thread gets one.
+    work.eachShare(
+        count,
+        count / work.threads() + 1,
+        (from, to) -> {
+          for (int i = 0; i < sample.length; i++) {
+            float[] row = centred(sample[i]);
+            for (int sum = from; sum < to; sum++) {
+              KMeans.addTo(sums[sum], row, isAdded[i * count + sum] ? weights[i] : -weights[i]);
+            }
+          }
+        });
     List<float[]> few =
         IndexVectors.sample(AXIS_ROWS, sample.length).mapToObj(i -> centred(sample[i])).toList();
     Arrays.stream(sums).forEach(new DominantAxes(few, vectors.dimension())::damp);

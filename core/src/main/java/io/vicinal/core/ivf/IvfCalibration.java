@@ -1,12 +1,14 @@
 package io.vicinal.core.ivf;
 
 import io.vicinal.core.exact.ExactSearch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.ForeignQueries;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.SampleMean;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -30,7 +32,9 @@ final class IvfCalibration {
 
   private IvfCalibration() {}
 
-  static IvfRecall run(IvfFile file, IndexVectors vectors, Runnable beforeRow) {
+  static IvfRecall run(IvfFile file, IndexVectors vectors, BuildOptions options) {
+    SharedWork work = options.work();
+    Runnable beforeRow = options.beforeRow();
     int rows = vectors.size();
     List<float[]> queries = new ArrayList<>();
     for (int i = 0; i < QUERIES; i++) {
@@ -38,7 +42,7 @@ final class IvfCalibration {
     }
     queries.addAll(
         new ForeignQueries(vectors, file.space().centre(), file.space().seed())
-            .draw(QUERIES, ForeignQueries.sample(rows).toArray()));
+            .draw(QUERIES, ForeignQueries.sample(rows).toArray(), work));
     IntPredicate all =
         row -> {
           beforeRow.run();
@@ -46,17 +50,20 @@ final class IvfCalibration {
         };
     List<IndexResult> nearest =
         new ExactSearch(vectors, null)
-            .nearest(queries, KS[KS.length - 1] + 1, all, Runnable::run, 1);
-    List<int[]> trials = new ArrayList<>();
-    for (int i = 0; i < queries.size(); i++) {
-      beforeRow.run();
-      int own = i < QUERIES ? IndexVectors.spread(i, QUERIES, rows) : -1;
-      IntStream neighbors = Arrays.stream(nearest.get(i).ordinals()).filter(row -> row != own);
-      trials.add(rowsBefore(file, queries.get(i), neighbors));
-    }
-    RecallCurves ofRows = curves(trials.subList(0, QUERIES), rows);
+            .nearest(queries, KS[KS.length - 1] + 1, all, work.executor(), work.threadsNow());
+    List<int[]> trials =
+        work.map(
+            queries.size(),
+            i -> {
+              beforeRow.run();
+              int own = i < QUERIES ? IndexVectors.spread(i, QUERIES, rows) : -1;
+              int[] neighbors = nearest.get(i).ordinals();
+              return rowsBefore(
+                  file, queries.get(i), Arrays.stream(neighbors).filter(row -> row != own));
+            });
+    RecallCurves ofRows = curves(trials.subList(0, QUERIES), rows, work);
     List<int[]> foreign = fartherHalf(nearest).mapToObj(trials::get).toList();
-    return new IvfRecall(ofRows, foreign.isEmpty() ? ofRows : curves(foreign, rows));
+    return new IvfRecall(ofRows, foreign.isEmpty() ? ofRows : curves(foreign, rows, work));
   }
 
   /**
@@ -88,8 +95,8 @@ final class IvfCalibration {
     return Arrays.stream(cells).map(cell -> before[cell]).toArray();
   }
 
-  private static RecallCurves curves(List<int[]> trials, int rows) {
-    return new RecallCurves(Arrays.stream(KS).mapToObj(k -> curve(k, trials, rows)).toList());
+  private static RecallCurves curves(List<int[]> trials, int rows, SharedWork work) {
+    return new RecallCurves(List.copyOf(work.map(KS.length, i -> curve(KS[i], trials, rows))));
   }
 
   private static RecallCurve curve(int k, List<int[]> trials, int rows) {

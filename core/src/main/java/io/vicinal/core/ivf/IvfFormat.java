@@ -75,7 +75,7 @@ public final class IvfFormat implements VectorIndexFormat {
             file.space().metric(), column.field().dimension(), column.size(), column.vectors());
     IvfRecall curves = IvfRecall.NONE;
     if (column.size() >= IvfIndex.LEAST_ROWS) {
-      curves = IvfCalibration.run(file, vectors, options.beforeRow());
+      curves = IvfCalibration.run(file, vectors, options);
       ObjectNode json = JsonNodeFactory.instance.objectNode().put(VECTORS, column.size());
       curves.writeTo(json);
       output.metadata(json);

@@ -4,6 +4,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.RowPlace;
+import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -85,10 +86,10 @@ public final class CoderTraining {
     return vectors.metric().metric();
   }
 
-  /** A coder on principal axes. */
-  public VectorCoder of(AxisCodes codes) {
+  /** A coder on principal axes, which does not depend on the threads. */
+  public VectorCoder of(AxisCodes codes, SharedWork work) {
     return LinearCoder.train(
-        metric(), sample(), vectors.dimension(), codes.bits(), codes.lines(), seed);
+        metric(), sample(), vectors.dimension(), codes.bits(), codes.lines(), seed, work);
   }
 
   /**

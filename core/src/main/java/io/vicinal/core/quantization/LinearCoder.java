@@ -5,6 +5,7 @@ import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.io.ChecksummedOutput;
+import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 
 /**
@@ -80,13 +81,21 @@ public final class LinearCoder extends VectorCoder {
    * @param lines cache lines of 64 bytes of a code; more than the dimension needs are not used
    */
   public static LinearCoder train(
-      Metric metric, float[] sample, int dimension, int bits, int lines, long seed) {
+      Metric metric,
+      float[] sample,
+      int dimension,
+      int bits,
+      int lines,
+      long seed,
+      SharedWork work) {
     float[] mean = mean(sample, dimension);
-    for (int i = 0; i < sample.length; i++) {
-      sample[i] -= mean[i % dimension];
+    for (int start = 0; start < sample.length; start += dimension) {
+      for (int i = 0; i < dimension; i++) {
+        sample[start + i] -= mean[i];
+      }
     }
     int components = componentsOf(bits, lines, dimension);
-    float[] axes = PrincipalAxes.of(sample, dimension, components, seed);
+    float[] axes = PrincipalAxes.of(sample, dimension, components, seed, work);
     return new LinearCoder(AxisMatrix.of(mean, axes), bits, components, metric);
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.core.quantization;
 import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 import java.util.Random;
 
@@ -25,14 +26,17 @@ public final class PrincipalAxes {
   /** Vectors whose components lie in the nearest cache together. */
   private static final int BLOCK = 256;
 
+  /** Rows of a matrix that a thread computes at a time. */
+  private static final int SHARE = 16;
+
   private final DistanceKernels kernels = Kernels.best();
   private final int dimension;
-  private final int[] places = new int[2 * DistanceKernels.ROWS];
-  private final float[] products = new float[DistanceKernels.ROWS];
+  private final SharedWork work;
   private float[][] axes;
 
-  private PrincipalAxes(int dimension, int count) {
+  private PrincipalAxes(int dimension, int count, SharedWork work) {
     this.dimension = dimension;
+    this.work = work;
     this.axes = new float[count][dimension];
   }
 
@@ -44,7 +48,12 @@ public final class PrincipalAxes {
    * @return axis after axis, each of {@code dimension} components
    */
   public static float[] of(float[] centred, int dimension, int count, long seed) {
-    PrincipalAxes result = new PrincipalAxes(dimension, count);
+    return of(centred, dimension, count, seed, SharedWork.onCaller("finding principal axes"));
+  }
+
+  /** The same axes, found by several threads. */
+  static float[] of(float[] centred, int dimension, int count, long seed, SharedWork work) {
+    PrincipalAxes result = new PrincipalAxes(dimension, count, work);
     float[][] covariance = result.covariance(centred);
     Random random = new Random(seed);
     for (float[] axis : result.axes) {
@@ -73,16 +82,28 @@ public final class PrincipalAxes {
     float[][] columns = new float[dimension][BLOCK];
     for (int first = 0; first < rows; first += BLOCK) {
       int length = Math.min(BLOCK, rows - first);
-      for (int row = 0; row < length; row++) {
-        for (int j = 0; j < dimension; j++) {
-          columns[j][row] = centred[(first + row) * dimension + j];
-        }
-      }
-      for (int j = 0; j < dimension; j += DistanceKernels.ROWS) {
-        for (int i = j; i < dimension; i++) {
-          addProducts(columns[i], columns, j, length, sum[i]);
-        }
-      }
+      int start = first * dimension;
+      work.eachShare(
+          dimension,
+          SHARE,
+          (from, to) -> {
+            for (int row = 0; row < length; row++) {
+              for (int j = from; j < to; j++) {
+                columns[j][row] = centred[start + row * dimension + j];
+              }
+            }
+          });
+      work.eachShare(
+          dimension,
+          SHARE,
+          (from, to) -> {
+            Products products = new Products();
+            for (int j = 0; j < to; j += DistanceKernels.ROWS) {
+              for (int i = Math.max(from, j); i < to; i++) {
+                products.add(columns[i], columns, j, length, sum[i]);
+              }
+            }
+          });
     }
     for (int i = 0; i < dimension; i++) {
       for (int j = 0; j < i; j++) {
@@ -95,22 +116,34 @@ public final class PrincipalAxes {
   /** Multiplies every axis by a symmetric matrix. */
   private void multiply(float[][] matrix) {
     float[][] multiplied = new float[axes.length][dimension];
-    for (int row = 0; row < dimension; row += DistanceKernels.ROWS) {
-      for (int axis = 0; axis < axes.length; axis++) {
-        addProducts(axes[axis], matrix, row, dimension, multiplied[axis]);
-      }
-    }
+    work.eachShare(
+        axes.length,
+        SHARE,
+        (from, to) -> {
+          Products products = new Products();
+          for (int row = 0; row < dimension; row += DistanceKernels.ROWS) {
+            for (int axis = from; axis < to; axis++) {
+              products.add(axes[axis], matrix, row, dimension, multiplied[axis]);
+            }
+          }
+        });
     axes = multiplied;
   }
 
-  /** Adds the inner products of a vector with a few rows, from the first on, to the rows' sums. */
-  private void addProducts(float[] vector, float[][] rows, int first, int length, float[] sums) {
-    for (int i = 0; i < DistanceKernels.ROWS; i++) {
-      places[2 * i] = Math.min(first + i, rows.length - 1);
-    }
-    kernels.dots(vector, 0, rows, places, length, products);
-    for (int i = 0; i < DistanceKernels.ROWS && first + i < rows.length; i++) {
-      sums[first + i] += products[i];
+  /** Computes inner products for one thread. */
+  private final class Products {
+    private final int[] places = new int[2 * DistanceKernels.ROWS];
+    private final float[] products = new float[DistanceKernels.ROWS];
+
+    /** Adds the products of a vector with a few rows, from the first on, to the rows' sums. */
+    void add(float[] vector, float[][] rows, int first, int length, float[] sums) {
+      for (int i = 0; i < DistanceKernels.ROWS; i++) {
+        places[2 * i] = Math.min(first + i, rows.length - 1);
+      }
+      kernels.dots(vector, 0, rows, places, length, products);
+      for (int i = 0; i < DistanceKernels.ROWS && first + i < rows.length; i++) {
+        sums[first + i] += products[i];
+      }
     }
   }
 

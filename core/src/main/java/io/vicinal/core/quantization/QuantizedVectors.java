@@ -8,6 +8,7 @@ import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.IntTable;
 import io.vicinal.core.vector.MappedVectors;
 import io.vicinal.core.vector.RowPlace;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.TablePlace;
 
 /**
@@ -16,6 +17,9 @@ import io.vicinal.core.vector.TablePlace;
  * with release afterwards.
  */
 public final class QuantizedVectors {
+  /** Rows that a thread quantizes at a time. */
+  private static final int SHARE = 256;
+
   private final VectorCoder coder;
   private final double oversampling;
   private final IntTable rows;
@@ -71,12 +75,17 @@ public final class QuantizedVectors {
   }
 
   /** Quantizes the vectors of the first rows; {@code beforeRow} is called before each. */
-  public void setAll(IndexVectors vectors, int count, Runnable beforeRow) {
-    QuantizedQuery encoder = new QuantizedQuery(this);
-    for (int row = 0; row < count; row++) {
-      beforeRow.run();
-      encoder.store(vectors, row);
-    }
+  public void setAll(IndexVectors vectors, int count, SharedWork work, Runnable beforeRow) {
+    work.eachShare(
+        count,
+        SHARE,
+        (from, to) -> {
+          QuantizedQuery encoder = new QuantizedQuery(this);
+          for (int row = from; row < to; row++) {
+            beforeRow.run();
+            encoder.store(vectors, row);
+          }
+        });
   }
 
   /** Quantizes a vector, and stores it as a row. */

@@ -15,6 +15,9 @@ import java.util.Arrays;
  * number from an element that was written with release afterwards.
  */
 public final class HeapVectors extends IndexVectors {
+  /** Rows that a thread copies at a time. */
+  private static final int SHARE = 1024;
+
   private final ChunkLayout layout;
 
   /** Whether the first chunk begins with one row and doubles: most collections are small. */
@@ -50,12 +53,36 @@ public final class HeapVectors extends IndexVectors {
   /** The first rows of a source, which never take more of the heap than they need. */
   public static HeapVectors of(
       MetricDistance metric, int dimension, int rows, VectorSource source) {
+    return of(metric, dimension, rows, source, SharedWork.onCaller("copying vectors"), () -> {});
+  }
+
+  /**
+   * As {@link #of(MetricDistance, int, int, VectorSource)}, by several threads.
+   *
+   * @param beforeRow is called before a row is read; what it throws ends the work
+   */
+  public static HeapVectors of(
+      MetricDistance metric,
+      int dimension,
+      int rows,
+      VectorSource source,
+      SharedWork work,
+      Runnable beforeRow) {
     HeapVectors all = new HeapVectors(metric, dimension, rows);
-    float[][] exact = new float[all.layout.chunks(rows)][];
-    Arrays.setAll(exact, chunk -> new float[all.layout.chunkLength(chunk, rows)]);
-    all.chunks = exact;
-    all.appendAll(source, rows);
-    return all.trimmed();
+    all.chunks =
+        work.map(all.layout.chunks(rows), chunk -> new float[all.layout.chunkLength(chunk, rows)])
+            .toArray(float[][]::new);
+    work.eachShare(
+        rows,
+        SHARE,
+        (from, to) -> {
+          for (int row = from; row < to; row++) {
+            beforeRow.run();
+            all.write(all.chunk(row), row, source, row);
+          }
+        });
+    all.size = rows;
+    return all;
   }
 
   /**
@@ -96,7 +123,7 @@ public final class HeapVectors extends IndexVectors {
   /** Appends the next vector that {@code source} has and returns its row. */
   public synchronized int append(VectorSource source, int sourceRow) {
     int row = size;
-    write(row, source, sourceRow);
+    write(room(row), row, source, sourceRow);
     size = row + 1;
     return row;
   }
@@ -105,13 +132,12 @@ public final class HeapVectors extends IndexVectors {
   public synchronized void appendAll(VectorSource source, int count) {
     int first = size;
     for (int row = 0; row < count; row++) {
-      write(first + row, source, row);
+      write(room(first + row), first + row, source, row);
     }
     size = first + count;
   }
 
-  private void write(int row, VectorSource source, int sourceRow) {
-    float[] chunk = room(row);
+  private void write(float[] chunk, int row, VectorSource source, int sourceRow) {
     int offset = layout.offset(row);
     source.read(sourceRow, chunk, offset);
     metric().prepare(chunk, offset, dimension());

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable and thread-safe, if the source is.
  */
 public final class MappedVectors extends IndexVectors {
+  /** Rows that a thread measures at a time. */
+  private static final int SHARE = 1024;
+
   private final VectorSource source;
   private final int size;
 
@@ -43,16 +46,27 @@ public final class MappedVectors extends IndexVectors {
   /** The first rows of a source. Under cosine each is read now, unless its factor is stored. */
   public static MappedVectors of(
       MetricDistance metric, int dimension, int rows, VectorSource source) {
+    return of(metric, dimension, rows, source, SharedWork.onCaller("mapping vectors"));
+  }
+
+  /** As {@link #of(MetricDistance, int, int, VectorSource)}, by several threads. */
+  public static MappedVectors of(
+      MetricDistance metric, int dimension, int rows, VectorSource source, SharedWork work) {
     if (!metric.scales() || source.factors().isPresent()) {
       return new MappedVectors(
           metric, dimension, rows, source, metric.scales() ? source.factors().get() : null, 0);
     }
-    float[] vector = new float[dimension];
     double[] factors = new double[rows];
-    for (int row = 0; row < rows; row++) {
-      source.read(row, vector, 0);
-      factors[row] = metric.factor(vector, 0, dimension);
-    }
+    work.eachShare(
+        rows,
+        SHARE,
+        (from, to) -> {
+          float[] vector = new float[dimension];
+          for (int row = from; row < to; row++) {
+            source.read(row, vector, 0);
+            factors[row] = metric.factor(vector, 0, dimension);
+          }
+        });
     return new MappedVectors(
         metric, dimension, rows, source, row -> factors[row], (long) rows * Double.BYTES);
   }

@@ -7,8 +7,8 @@ import java.util.function.IntToDoubleFunction;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Supplies vectors by row number: to one thread while an index is built or loaded, and to every
- * searching thread if the index maps its vectors.
+ * Supplies vectors by row number: to the threads that build an index, and to every searching thread
+ * if the index maps its vectors. A source that is only appended to an index is read by one thread.
  */
 @FunctionalInterface
 public interface VectorSource {

@@ -14,6 +14,7 @@ import io.vicinal.core.hnsw.graph.HnswVerifier;
 import io.vicinal.core.hnsw.merge.GraphPart;
 import io.vicinal.core.hnsw.merge.OldNeighbors;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.HeapVectors;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class HnswMergeTest {
+  private static final BuildOptions ALONE = BuildOptions.onCaller(() -> {});
   private static final long SEED = Long.getLong("vicinal.seed", 61L);
   private static final int DIMENSION = 24;
   private static final int K = 10;
@@ -139,7 +141,7 @@ class HnswMergeTest {
     }
     HnswIndex merged =
         HnswMerge.merge(
-            FIELD, List.of(new IndexPart<>(linked, row -> true)), VectorSource.of(rows), () -> {});
+            FIELD, List.of(new IndexPart<>(linked, row -> true)), VectorSource.of(rows), ALONE);
     assertThat(merged.graph().hasCopies()).isTrue();
     for (int row = 1500; row < 2000; row++) {
       IndexResult found = merged.search(rows[row], 1, EF, null, SearchPlan.GRAPH_WALK);
@@ -173,6 +175,7 @@ class HnswMergeTest {
     int[] list = new int[PARAMETERS.maxM0()];
     for (int node = 100; node < 1500; node++) {
       int near = neighbors.nearest(node, scratch);
+      neighbors.inserted(node);
       if (near != IntTable.NONE) {
         begun++;
         assertThat(near).as("inserted before node %d", node).isLessThan(node - 100);
@@ -258,11 +261,11 @@ class HnswMergeTest {
                   FIELD.with(Storage.MEMORY),
                   List.of(new IndexPart<>(part.index, part::isLive), whole(part(part.rows))),
                   VectorSource.of(source.next(599)),
-                  () -> {
+                  BuildOptions.onCaller(() -> {
                     if (rows.incrementAndGet() == last) {
                       throw new IllegalStateException("not wanted");
                     }
-                  }))
+                  })))
           .as("at row %d", last)
           .hasMessage("not wanted");
       assertThat(rows).hasValue(last);
@@ -379,7 +382,7 @@ class HnswMergeTest {
       indexes.add(new IndexPart<>(part.index, part::isLive));
     }
     float[][] live = rows.toArray(float[][]::new);
-    HnswIndex merged = HnswMerge.merge(field, indexes, VectorSource.of(live), () -> {});
+    HnswIndex merged = HnswMerge.merge(field, indexes, VectorSource.of(live), ALONE);
     assertThat(HnswVerifier.faults(merged.graph(), merged.size()))
         .as("-Dvicinal.seed=%d", SEED)
         .isEmpty();

@@ -13,6 +13,7 @@ import io.vicinal.core.io.FormatPage;
 import io.vicinal.core.io.FormatPage.Field;
 import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.vector.HeapVectors;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.TablePlace;
 import io.vicinal.core.vector.VectorSource;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CodesFormatTest {
+  private static final SharedWork ALONE = SharedWork.onCaller("quantizing");
   private static final FormatPage PAGE = FormatPage.read("codes.md");
   private static final UUID OWNER = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
   private static final String FILE = "v.codes";
@@ -96,7 +98,7 @@ class CodesFormatTest {
       assertThat(firstCode(read)).isEqualTo(firstCode(codes));
       assertThat(read.compared(5)).isEqualTo(15);
       QuantizedVectors again = new QuantizedVectors(read.coder(), 1, 3);
-      again.setAll(vectors, 1, () -> {});
+      again.setAll(vectors, 1, ALONE, () -> {});
       assertThat(again.chunk(0)).as("coded by what was read").isEqualTo(codes.chunk(0));
     }
   }
@@ -139,7 +141,7 @@ class CodesFormatTest {
   }
 
   private static VectorCoder coder() {
-    return LinearCoder.train(Metric.EUCLIDEAN, new float[] {1, 0, 2, 0, 3, 0}, 2, 8, 1, 7);
+    return LinearCoder.train(Metric.EUCLIDEAN, new float[] {1, 0, 2, 0, 3, 0}, 2, 8, 1, 7, ALONE);
   }
 
   private static VectorCoder coderOfParts() {
@@ -149,7 +151,7 @@ class CodesFormatTest {
   private static List<VectorCoder> coders() {
     float[] sample = {1, 0, 2, 0, 3, 0};
     return List.of(
-        LinearCoder.train(Metric.EUCLIDEAN, sample.clone(), 2, 4, 1, 7),
+        LinearCoder.train(Metric.EUCLIDEAN, sample.clone(), 2, 4, 1, 7, ALONE),
         LinearCoder.centred(Metric.EUCLIDEAN, sample, 2, 8),
         LinearCoder.centred(Metric.EUCLIDEAN, sample, 2, 7),
         LinearCoder.rotated(Metric.EUCLIDEAN, sample, 2, 4, 7),
@@ -159,7 +161,7 @@ class CodesFormatTest {
 
   private QuantizedVectors codes(VectorCoder coder) {
     QuantizedVectors codes = new QuantizedVectors(coder, 1, 3);
-    codes.setAll(vectors, 1, () -> {});
+    codes.setAll(vectors, 1, ALONE, () -> {});
     return codes;
   }
 

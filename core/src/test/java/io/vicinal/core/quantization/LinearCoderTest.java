@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class LinearCoderTest {
+  private static final SharedWork ALONE = SharedWork.onCaller("training");
   private static final long SEED = 5;
   private static final int DIMENSION = 60;
   private static final int ROWS = 400;
@@ -29,7 +31,7 @@ class LinearCoderTest {
   void estimatesTheDifferencesOfRanks(Metric metric) {
     MetricDistance distance = MetricDistance.of(metric);
     float[] vectors = vectors(distance, 3);
-    LinearCoder coder = LinearCoder.train(metric, vectors.clone(), DIMENSION, 8, 9, SEED);
+    LinearCoder coder = LinearCoder.train(metric, vectors.clone(), DIMENSION, 8, 9, SEED, ALONE);
     assertThat(coder.shape().components()).isEqualTo(DIMENSION);
     assertThat(coder.codeInts()).isEqualTo(32);
     int[] codes = codes(coder, vectors);
@@ -52,7 +54,8 @@ class LinearCoderTest {
   void estimatesFromFourBitsToo() {
     MetricDistance distance = MetricDistance.of(Metric.EUCLIDEAN);
     float[] vectors = vectors(distance, 3);
-    LinearCoder coder = LinearCoder.train(Metric.EUCLIDEAN, vectors.clone(), DIMENSION, 4, 9, SEED);
+    LinearCoder coder =
+        LinearCoder.train(Metric.EUCLIDEAN, vectors.clone(), DIMENSION, 4, 9, SEED, ALONE);
     assertThat(coder.shape().components()).isEqualTo(DIMENSION);
     assertThat(coder.codeInts()).isEqualTo(16);
     int[] codes = codes(coder, vectors);
@@ -102,7 +105,7 @@ class LinearCoderTest {
   void aCodeAsAQueryEstimatesTheRanksOfItsVector(Metric metric, int bits, double tolerance) {
     MetricDistance distance = MetricDistance.of(metric);
     float[] vectors = vectors(distance, 3);
-    LinearCoder coder = LinearCoder.train(metric, vectors.clone(), DIMENSION, bits, 9, SEED);
+    LinearCoder coder = LinearCoder.train(metric, vectors.clone(), DIMENSION, bits, 9, SEED, ALONE);
     int[] codes = codes(coder, vectors);
     QueryCode query = coder.newQuery();
 
@@ -168,7 +171,8 @@ class LinearCoderTest {
     for (int i = 0; i < vectors.length; i++) {
       vectors[i] *= i % DIMENSION < 20 ? 1 : 0.01f;
     }
-    LinearCoder coder = LinearCoder.train(Metric.EUCLIDEAN, vectors.clone(), DIMENSION, 8, 1, SEED);
+    LinearCoder coder =
+        LinearCoder.train(Metric.EUCLIDEAN, vectors.clone(), DIMENSION, 8, 1, SEED, ALONE);
     assertThat(coder.shape().components()).isEqualTo(48);
     int[] codes = codes(coder, vectors);
     QueryCode query = coder.newQuery();
@@ -187,7 +191,8 @@ class LinearCoderTest {
   void codesVectorsThatAreAllTheSame() {
     float[] vectors = new float[ROWS * DIMENSION];
     Arrays.fill(vectors, 7);
-    LinearCoder coder = LinearCoder.train(Metric.EUCLIDEAN, vectors.clone(), DIMENSION, 8, 1, SEED);
+    LinearCoder coder =
+        LinearCoder.train(Metric.EUCLIDEAN, vectors.clone(), DIMENSION, 8, 1, SEED, ALONE);
     int[] codes = codes(coder, vectors);
     QueryCode query = coder.newQuery();
     coder.code(vectors, 0, query);

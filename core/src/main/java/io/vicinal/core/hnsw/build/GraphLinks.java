@@ -9,6 +9,7 @@ import io.vicinal.core.vector.IntTable;
 import io.vicinal.core.vector.VectorQuery;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 
 /**
  * Changes the lists and the parent tree of a graph so that its invariants hold ({@link HnswGraph}).
@@ -121,15 +122,27 @@ public final class GraphLinks {
     return parent;
   }
 
-  /** As {@link #link}, where the list may have the node already. One thread. */
+  /** As {@link #link}, where the list may have the node already. */
   public void linkOnce(int node, int level, int added, Scratch scratch) {
-    int count = graph.neighbors(node, level, scratch.batch);
-    for (int i = 0; i < count; i++) {
-      if (scratch.batch[i] == added) {
-        return;
+    synchronized (stripe(node)) {
+      int count = graph.neighbors(node, level, scratch.batch);
+      for (int i = 0; i < count; i++) {
+        if (scratch.batch[i] == added) {
+          return;
+        }
       }
+      link(node, level, added, scratch);
     }
-    link(node, level, added, scratch);
+  }
+
+  /**
+   * Lets a step read and {@link #write} the lists of a node while no other thread changes them. The
+   * step must change no other node's lists. Returns the step's result.
+   */
+  public int exclusively(int node, IntSupplier step) {
+    synchronized (stripe(node)) {
+      return step.getAsInt();
+    }
   }
 
   /** Adds {@code added} to the list of a visible node, dropping others if it is full. */

@@ -12,6 +12,7 @@ import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.quantization.VectorCoder;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.LogPolarVectors;
+import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,8 @@ public record InsertionQuantization(
   }
 
   /** Codes for the rows of an index, of which none is coded yet; null if there are none that do. */
-  public @Nullable QuantizedVectors choose(IndexVectors vectors, Scratch.Pool scratches) {
+  public @Nullable QuantizedVectors choose(
+      IndexVectors vectors, Scratch.Pool scratches, SharedWork work) {
     if (vectors.dimension() > Scheme.MAX_DIMENSION
         || vectors.metric().metric() == Metric.DOT
         || !VectorCoder.supports(vectors.metric().metric())) {
@@ -66,7 +68,7 @@ public record InsertionQuantization(
     int most = linesThatPay(vectors);
     for (AxisCodes tried : training.axisCodes()) {
       if (tried.lines() <= most) {
-        QuantizedVectors codes = storage(training.of(tried), vectors);
+        QuantizedVectors codes = storage(training.of(tried, work), vectors);
         if (found(codes, vectors, scratches) >= LEAST_FOUND) {
           return codes;
         }

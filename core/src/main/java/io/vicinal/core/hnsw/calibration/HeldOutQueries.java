@@ -6,11 +6,13 @@ import io.vicinal.core.hnsw.search.CandidatePool;
 import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.ForeignQueries;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +40,8 @@ import java.util.stream.Stream;
  * ForeignQueries Foreign queries} measure that risk, which is greatest among large groups of near
  * duplicates.
  *
- * <p>Rows may be added after those that are tried. One thread.
+ * <p>Rows may be added after those that are tried. For one caller. The results do not depend on the
+ * threads that help.
  */
 final class HeldOutQueries {
   /** Neighbours searched for. */
@@ -81,7 +84,8 @@ final class HeldOutQueries {
   private final IndexVectors vectors;
   private final HnswGraph graph;
   private final int rows;
-  private final Scratch scratch;
+  private final Scratch.Pool scratches;
+  private final SharedWork work;
   private final Runnable beforeRow;
   private final List<HeldOut> held;
   private final List<HeldOut> foreign;
@@ -100,21 +104,21 @@ final class HeldOutQueries {
    * Draws the queries, and finds their true neighbors in one scan.
    *
    * @param rows the first so many rows count, all of which are inserted
-   * @param beforeRow is called before a row is looked at; what it throws ends the trials
    */
   HeldOutQueries(
       IndexView index,
       HnswSearch search,
       int rows,
       Size size,
-      Scratch scratch,
-      Runnable beforeRow) {
+      Scratch.Pool scratches,
+      BuildOptions options) {
     this.search = search;
     this.vectors = index.vectors();
     this.graph = index.graph();
     this.rows = rows;
-    this.scratch = scratch;
-    this.beforeRow = beforeRow;
+    this.scratches = scratches;
+    this.work = options.work();
+    this.beforeRow = options.beforeRow();
     IntPredicate accept =
         row -> {
           beforeRow.run();
@@ -124,16 +128,19 @@ final class HeldOutQueries {
     List<float[]> queries =
         Stream.concat(Arrays.stream(sample).mapToObj(vectors::copy), drawForeign(size)).toList();
     List<IndexResult> found =
-        index.exact().nearest(queries, size.k() + MOST_TWINS, accept, Runnable::run, 1);
-    this.held =
-        IntStream.range(0, sample.length)
-            .mapToObj(i -> heldOut(sample[i], queries.get(i), found.get(i)))
-            .filter(this::canHide)
-            .toList();
-    this.foreign =
-        IntStream.range(sample.length, queries.size())
-            .mapToObj(i -> unhidden(queries.get(i), found.get(i)))
-            .toList();
+        index
+            .exact()
+            .nearest(queries, size.k() + MOST_TWINS, accept, work.executor(), work.threadsNow());
+    List<HeldOut> all =
+        work.map(
+            queries.size(),
+            i ->
+                scratches.with(scratch ->
+                    i < sample.length
+                        ? heldOut(sample[i], queries.get(i), found.get(i), scratch)
+                        : unhidden(queries.get(i), found.get(i), scratch)));
+    this.held = all.subList(0, sample.length).stream().filter(this::canHide).toList();
+    this.foreign = all.subList(sample.length, all.size());
   }
 
   /** A curve for each number of neighbours; none if no row can be held out. */
@@ -202,11 +209,11 @@ final class HeldOutQueries {
     float[] centre = Centre.median(vectors.dimension(), rows, vectors::copy);
     int[] mixed = ForeignQueries.sample(rows).map(graph::original).distinct().toArray();
     return new ForeignQueries(vectors, centre, graph.seed())
-        .draw(size.foreignQueries(), mixed).stream();
+        .draw(size.foreignQueries(), mixed, work).stream();
   }
 
-  private HeldOut unhidden(float[] vector, IndexResult neighbors) {
-    return new HeldOut(vector, Scratch.NO_NODES, ranked(load(vector), neighbors));
+  private static HeldOut unhidden(float[] vector, IndexResult neighbors, Scratch scratch) {
+    return new HeldOut(vector, Scratch.NO_NODES, ranked(load(vector, scratch), neighbors));
   }
 
   private boolean canHide(HeldOut row) {
@@ -214,7 +221,7 @@ final class HeldOutQueries {
   }
 
   /** Makes a prepared vector the query of the scratch. */
-  private VectorQuery load(float[] vector) {
+  private static VectorQuery load(float[] vector, Scratch scratch) {
     System.arraycopy(vector, 0, scratch.prepared, 0, vector.length);
     return scratch.vectorQuery.set(scratch.prepared, 0);
   }
@@ -226,8 +233,8 @@ final class HeldOutQueries {
         .toArray();
   }
 
-  private HeldOut heldOut(int row, float[] vector, IndexResult neighbors) {
-    VectorQuery query = load(vector);
+  private static HeldOut heldOut(int row, float[] vector, IndexResult neighbors, Scratch scratch) {
+    VectorQuery query = load(vector, scratch);
     long[] nearest = ranked(query, neighbors);
     // Inner products have no 0 that others are near to; the row's own rank stands for it.
     float own = query.rank(row);
@@ -274,14 +281,18 @@ final class HeldOutQueries {
   }
 
   private RecallCurve.Point point(int ef, List<Trial> trials) {
+    // A wider search hardly ever loses a neighbor, and most trials are complete at a small ef.
+    List<Trial> open = trials.stream().filter(trial -> trial.recall < 1).toList();
+    work.eachShare(
+        open.size(),
+        1,
+        (i, end) ->
+            open.get(i).recall = scratches.with(scratch -> recall(open.get(i), ef, scratch)));
     double sum = 0;
     double squares = 0;
     for (Trial trial : trials) {
-      // A wider search hardly ever loses a neighbor, and most trials are complete at a small ef.
-      double recall = trial.isComplete ? 1 : recall(trial, ef);
-      trial.isComplete = recall == 1;
-      sum += recall;
-      squares += recall * recall;
+      sum += trial.recall;
+      squares += trial.recall * trial.recall;
     }
     double mean = sum / trials.size();
     double variance = Math.max(0, squares / trials.size() - mean * mean);
@@ -289,10 +300,10 @@ final class HeldOutQueries {
         ef, trials.size(), Math.min(1, mean), Math.sqrt(variance / trials.size()));
   }
 
-  private double recall(Trial trial, int ef) {
+  private double recall(Trial trial, int ef, Scratch scratch) {
     beforeRow.run();
     int k = trial.nearest.count();
-    load(trial.held.query);
+    load(trial.held.query, scratch);
     scratch.hidden = trial.held.hidden;
     CandidatePool found;
     try {
@@ -347,8 +358,8 @@ final class HeldOutQueries {
     final HeldOut held;
     final TrueNeighbors nearest;
 
-    /** Whether a narrower search has found all of them. */
-    boolean isComplete;
+    /** The share of them that the widest search so far has found. */
+    double recall;
 
     Trial(HeldOut held, TrueNeighbors nearest) {
       this.held = held;

@@ -10,6 +10,7 @@ import io.vicinal.core.hnsw.search.CandidatePool;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.SampleMean;
 import io.vicinal.core.quantization.CoderTraining;
 import io.vicinal.core.quantization.CoderTraining.AxisCodes;
@@ -18,9 +19,12 @@ import io.vicinal.core.quantization.QuantizedVectors;
 import io.vicinal.core.quantization.VectorCoder;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorQuery;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -30,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the quantization of an index. Starts with the field's scheme, and tries finer schemes
- * until recall is close to that on full vectors. For one thread, while no rows are added.
+ * until recall is close to that on full vectors. For one caller, while no rows are added. The
+ * choice does not depend on the threads that help.
  */
 public final class QuantizationChoice {
   private static final Logger logger = LoggerFactory.getLogger(QuantizationChoice.class);
@@ -87,13 +92,13 @@ public final class QuantizationChoice {
   private final int[] sample;
   private final CoderTraining training;
   private final @Nullable QuantizedVectors builtOn;
+  private final SharedWork work;
   private final Runnable beforeRow;
 
   /**
    * Prepares the choice for the index of a field.
    *
    * @param builtOn the quantized vectors that insertions have compared, if any
-   * @param beforeRow is called before the work for a row; what it throws ends the choice
    */
   public QuantizationChoice(
       String field,
@@ -102,18 +107,19 @@ public final class QuantizationChoice {
       @Nullable QuantizedVectors builtOn,
       GraphSearcher walk,
       Scratch.Pool scratches,
-      Runnable beforeRow) {
+      BuildOptions options) {
     this.field = field;
     this.wanted = wanted;
     this.vectors = index.vectors();
     this.graph = index.graph();
     this.walk = walk;
     // Scratches keep the last codes that they saw alive, and most that are tried are refused.
-    this.scratches = scratches.another();
+    this.scratches = scratches.another(options.work().threads());
     this.sample = distinctRows(graph, vectors.size());
     this.training = new CoderTraining(vectors, sample, graph.seed());
     this.builtOn = builtOn;
-    this.beforeRow = beforeRow;
+    this.work = options.work();
+    this.beforeRow = options.beforeRow();
   }
 
   /**
@@ -238,11 +244,11 @@ public final class QuantizationChoice {
     if (built != null && wantedCodes.describes(built.coder().shape())) {
       return built;
     }
-    QuantizedVectors codes = storage(training.of(wantedCodes));
+    QuantizedVectors codes = storage(training.of(wantedCodes, work));
     if (vectors.size() >= LEAST_SCREENED_ROWS && keptNearby(codes) < LEAST_PROMISING) {
       return null;
     }
-    codes.setAll(vectors, vectors.size(), beforeRow);
+    codes.setAll(vectors, vectors.size(), work, beforeRow);
     return codes;
   }
 
@@ -251,25 +257,44 @@ public final class QuantizationChoice {
    * that the codes rank high enough there to be rescored.
    */
   private double keptNearby(QuantizedVectors codes) {
-    Scratch scratch = scratches.borrow();
-    QuantizedQuery query = scratch.codedQuery(codes);
+    List<int[]> surroundings = eachTrial(SCREENED, this::surroundings);
+    // Surroundings overlap, and a row is written by one thread.
+    int[] rows = surroundings.stream().flatMapToInt(Arrays::stream).distinct().toArray();
+    work.eachShare(
+        rows.length,
+        NEIGHBORHOOD,
+        (from, to) -> {
+          QuantizedQuery encoder = new QuantizedQuery(codes);
+          Arrays.stream(rows, from, to).forEach(row -> encoder.store(vectors, row));
+        });
+    QuantizedQuery query = new QuantizedQuery(codes);
     SampleMean kept = new SampleMean();
     for (int trial = 0; trial < SCREENED; trial++) {
-      beforeRow.run();
-      int row = trialRow(trial, SCREENED);
-      walk.search(scratch.vectorQuery.ofRow(row), NEIGHBORHOOD, scratch);
-      int[] near = IntStream.range(0, scratch.pool.size()).map(scratch.pool::node).toArray();
-      Arrays.stream(near).forEach(each -> query.store(vectors, each));
+      int[] near = surroundings.get(trial);
       float[] estimates = new float[near.length];
-      query.ofVector(vectors, row).ranks(near, near.length, estimates);
+      query.ofVector(vectors, trialRow(trial, SCREENED)).ranks(near, near.length, estimates);
       float[] ofNearest = Arrays.copyOf(estimates, Math.min(K, near.length));
       Arrays.sort(estimates);
       for (float estimate : ofNearest) {
         kept.add(estimate > estimates[Math.min(EF, near.length) - 1] ? 0 : 1);
       }
     }
-    scratches.giveBack(scratch);
     return kept.mean();
+  }
+
+  private int[] surroundings(int row, Scratch scratch) {
+    walk.search(scratch.vectorQuery.ofRow(row), NEIGHBORHOOD, scratch);
+    return IntStream.range(0, scratch.pool.size()).map(scratch.pool::node).toArray();
+  }
+
+  /** The results of a trial for each of so many rows. */
+  private <T> List<T> eachTrial(int trials, BiFunction<Integer, Scratch, T> trial) {
+    return work.map(
+        trials,
+        i -> {
+          beforeRow.run();
+          return scratches.with(scratch -> trial.apply(trialRow(i, trials), scratch));
+        });
   }
 
   private QuantizedVectors storage(VectorCoder coder) {
@@ -285,7 +310,7 @@ public final class QuantizationChoice {
 
   private QuantizedVectors encoded(VectorCoder coder) {
     QuantizedVectors codes = storage(coder);
-    codes.setAll(vectors, vectors.size(), beforeRow);
+    codes.setAll(vectors, vectors.size(), work, beforeRow);
     return codes;
   }
 
@@ -294,29 +319,29 @@ public final class QuantizationChoice {
    * some, and hardly the same ones: the nearest that either finds are the true ones here.
    */
   private double kept(QuantizedVectors codes, int ef) {
-    Scratch scratch = scratches.borrow();
-    long byCodes = 0;
-    long byVectors = 0;
-    for (int trial = 0; trial < TRIALS; trial++) {
-      beforeRow.run();
-      int row = trialRow(trial, TRIALS);
-      VectorQuery vector = scratch.vectorQuery.ofRow(row);
-      walk.search(vector, ef, scratch);
-      long[] onVectors = nearest(scratch.pool);
-      walk.search(scratch.codedQuery(codes).ofVector(vectors, row), ef, scratch);
-      long[] onCodes = nearest(scratch.rerank(vector, K, ef, codes));
-      TrueNeighbors nearest =
-          TrueNeighbors.of(
-              LongStream.concat(Arrays.stream(onVectors), Arrays.stream(onCodes))
-                  .distinct()
-                  .sorted()
-                  .limit(K)
-                  .toArray());
-      byVectors += nearest.foundIn(onVectors, onVectors.length);
-      byCodes += nearest.foundIn(onCodes, onCodes.length);
-    }
-    scratches.giveBack(scratch);
-    return (double) byCodes / byVectors;
+    List<Found> found = eachTrial(TRIALS, (row, scratch) -> found(row, codes, ef, scratch));
+    return (double) found.stream().mapToInt(Found::byCodes).sum()
+        / found.stream().mapToInt(Found::byVectors).sum();
+  }
+
+  /** The true neighbors that the two searches for one row find. */
+  private record Found(int byCodes, int byVectors) {}
+
+  private Found found(int row, QuantizedVectors codes, int ef, Scratch scratch) {
+    VectorQuery vector = scratch.vectorQuery.ofRow(row);
+    walk.search(vector, ef, scratch);
+    long[] onVectors = nearest(scratch.pool);
+    walk.search(scratch.codedQuery(codes).ofVector(vectors, row), ef, scratch);
+    long[] onCodes = nearest(scratch.rerank(vector, K, ef, codes));
+    TrueNeighbors nearest =
+        TrueNeighbors.of(
+            LongStream.concat(Arrays.stream(onVectors), Arrays.stream(onCodes))
+                .distinct()
+                .sorted()
+                .limit(K)
+                .toArray());
+    return new Found(
+        nearest.foundIn(onCodes, onCodes.length), nearest.foundIn(onVectors, onVectors.length));
   }
 
   /** The K nearest, or all where fewer vectors differ. */

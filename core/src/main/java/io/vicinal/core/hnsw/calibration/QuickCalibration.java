@@ -4,6 +4,7 @@ import io.vicinal.api.SearchEffort.RecallTarget;
 import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.RecallCurve;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -103,8 +104,9 @@ final class QuickCalibration {
   }
 
   private Estimate measure(int rows, Runnable beforeRow) {
-    Scratch scratch = scratches.borrow();
-    HeldOutQueries trials = new HeldOutQueries(index, search, rows, TRIALS, scratch, beforeRow);
+    HeldOutQueries trials =
+        new HeldOutQueries(
+            index, search, rows, TRIALS, scratches, BuildOptions.onCaller(beforeRow));
     RecallCurve curve = trials.sample(K, ENOUGH, WIDEST);
     // No row can be held out where almost all are duplicates of the entry, which every search
     // finds.
@@ -114,7 +116,6 @@ final class QuickCalibration {
         Double.isFinite(ef)
             ? ForeignRecall.measure(trials, index.vectors().metric(), RecallTarget.DEFAULT.recall())
             : ForeignRecall.NONE;
-    scratches.giveBack(scratch);
     return new Estimate(rows, ef, foreign);
   }
 }

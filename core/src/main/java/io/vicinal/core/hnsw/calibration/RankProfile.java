@@ -1,12 +1,11 @@
 package io.vicinal.core.hnsw.calibration;
 
 import io.vicinal.api.Metric;
-import io.vicinal.core.hnsw.search.CandidatePool;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexVectors;
-import io.vicinal.core.vector.VectorQuery;
+import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,33 +54,39 @@ public final class RankProfile {
    * neighbours are as far as others.
    */
   static RankProfile of(
-      IndexVectors vectors, int inserted, GraphSearcher walk, Scratch.Pool scratches) {
+      IndexVectors vectors,
+      int inserted,
+      GraphSearcher walk,
+      Scratch.Pool scratches,
+      SharedWork work) {
     if (inserted < QuantizationChoice.LEAST_ROWS || vectors.metric().metric() == Metric.DOT) {
       return UNKNOWN;
     }
     double[] sums = new double[PLACES.length];
     int rows = 0;
     int different = 0;
-    Scratch scratch = scratches.borrow();
-    CandidatePool found = scratch.pool;
-    for (int sampled = 0; sampled < ROWS; sampled++) {
-      int row = IndexVectors.spread(sampled, ROWS, inserted);
-      vectors.copy(row, scratch.prepared);
-      VectorQuery query = scratch.vectorQuery.set(scratch.prepared, 0);
-      walk.search(query, WIDEST + 1, scratch);
+    List<long[]> surroundings =
+        work.map(
+            ROWS,
+            i ->
+                scratches.with(scratch -> {
+                  vectors.copy(IndexVectors.spread(i, ROWS, inserted), scratch.prepared);
+                  walk.search(scratch.vectorQuery.set(scratch.prepared, 0), WIDEST + 1, scratch);
+                  return Arrays.copyOf(scratch.pool.sorted(), scratch.pool.size());
+                }));
+    for (long[] found : surroundings) {
       // The nearest is the row itself.
       // Where vectors are so far that their ranks overflow, there is no multiple.
-      if (found.size() > WIDEST
-          && Candidates.rank(found.sorted()[1]) > 0
-          && Candidates.rank(found.sorted()[WIDEST]) < Float.POSITIVE_INFINITY) {
+      if (found.length > WIDEST
+          && Candidates.rank(found[1]) > 0
+          && Candidates.rank(found[WIDEST]) < Float.POSITIVE_INFINITY) {
         rows++;
-        different += different(found.sorted());
+        different += different(found);
         for (int i = 0; i < PLACES.length; i++) {
-          sums[i] += Math.log(Candidates.rank(found.sorted()[PLACES[i]]));
+          sums[i] += Math.log(Candidates.rank(found[PLACES[i]]));
         }
       }
     }
-    scratches.giveBack(scratch);
     for (int i = 0; i < PLACES.length; i++) {
       sums[i] /= rows;
     }

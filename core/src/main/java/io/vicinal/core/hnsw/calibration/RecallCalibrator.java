@@ -7,10 +7,12 @@ import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.HnswSearch;
 import io.vicinal.core.hnsw.search.IndexView;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.HeapVectors;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SharedWork;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -97,29 +99,29 @@ public final class RecallCalibrator {
   /** Learns how far neighbours are, among the first {@code rows} rows, which are inserted. */
   public synchronized void profile(int rows) {
     int before = changes();
-    RecallCalibration found = learnt.with(RankProfile.of(vectors, rows, walk, scratches));
+    RecallCalibration found =
+        learnt.with(
+            RankProfile.of(vectors, rows, walk, scratches, SharedWork.onCaller("a profile")));
     publish(before, found);
   }
 
-  /** Learns besides how much is found; what {@code beforeRow} throws ends it. */
-  public synchronized void run(int rows, Runnable beforeRow) {
+  /** Learns besides how much is found. */
+  public synchronized void run(int rows, BuildOptions options) {
     int before = changes();
-    RankProfile profile = RankProfile.of(vectors, rows, walk, scratches);
+    RankProfile profile = RankProfile.of(vectors, rows, walk, scratches, options.work());
     // The trials go by it, as later searches will.
     publish(before, learnt.with(profile));
     if (rows < QuantizationChoice.LEAST_ROWS) {
       publish(before, new RecallCalibration(rows, profile, List.of(), ForeignRecall.NONE));
       return;
     }
-    Scratch scratch = scratches.borrow();
     HeldOutQueries trials =
-        new HeldOutQueries(index, search, rows, HeldOutQueries.Size.FULL, scratch, beforeRow);
+        new HeldOutQueries(index, search, rows, HeldOutQueries.Size.FULL, scratches, options);
     List<RecallCurve> recall = trials.run();
     ForeignRecall foreign =
         recall.isEmpty()
             ? ForeignRecall.NONE
             : ForeignRecall.measure(trials, vectors.metric(), 1 - RecallCurve.LEAST_MISSED);
-    scratches.giveBack(scratch);
     publish(before, new RecallCalibration(rows, profile, recall, foreign));
   }
 

@@ -7,12 +7,13 @@ import io.vicinal.core.hnsw.search.Scratch;
 import io.vicinal.core.vector.Candidates;
 import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.IntTable;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorQuery;
 import java.util.Arrays;
 
 /**
  * Copies the live nodes of a part into an empty graph, with their levels and neighbor lists.
- * Duplicate vectors are left out. Runs on one thread, before the graph is published.
+ * Duplicate vectors are left out. Runs before the graph is published.
  *
  * <p>What was reached through a deleted node is two hops away then. So a list that has lost
  * neighbours gets some of their neighbours, in both directions, as after an insertion. What is left
@@ -20,23 +21,15 @@ import java.util.Arrays;
  * hundredths of recall.
  */
 public final class GraphCopy {
+  /** Nodes whose lists a thread repairs at a time. */
+  private static final int SHARE = 256;
+
   private final GraphPart part;
   private final HnswGraph graph;
   private final IndexVectors vectors;
   private final GraphLinks links;
   private final NeighborSelection selection;
   private final Runnable beforeRow;
-
-  /** A list as it was. */
-  private final int[] before;
-
-  /** The list of a deleted neighbour. */
-  private final int[] beyond;
-
-  /** What is left of a list. */
-  private final int[] left;
-
-  private long[] candidates = new long[256];
 
   /** Prepares to copy a part into an empty graph. */
   public GraphCopy(
@@ -47,33 +40,33 @@ public final class GraphCopy {
     this.links = links;
     this.selection = new NeighborSelection(graph);
     this.beforeRow = beforeRow;
-    this.before = part.newList();
-    this.beyond = part.newList();
-    this.left = part.newList();
   }
 
   /** Copies the nodes, and repairs their lists and the parent tree. */
-  public void run(Scratch scratch) {
+  public void run(Scratch.Pool scratches, SharedWork work) {
+    int[] list = part.newList();
     for (int node = 0; node < part.size(); node++) {
       if (part.isLinked(node)) {
-        copyNode(node);
+        copyNode(node, list);
       }
     }
     if (part.live() == part.size()) {
       return;
     }
-    for (int node = 0; node < part.size(); node++) {
-      if (part.isLinked(node)) {
-        beforeRow.run();
-        for (int level = 0; level <= part.graph().level(node); level++) {
-          fillGaps(node, level, scratch);
-        }
-      }
-    }
+    work.eachShare(
+        part.size(),
+        SHARE,
+        (from, to) -> {
+          Scratch scratch = scratches.borrow();
+          new ListRepair().run(from, to, scratch);
+          scratches.giveBack(scratch);
+        });
+    Scratch scratch = scratches.borrow();
     new ParentRepair(part, graph, vectors, links).run(scratch);
+    scratches.giveBack(scratch);
   }
 
-  private void copyNode(int node) {
+  private void copyNode(int node, int[] before) {
     int number = part.number(node);
     int level = part.graph().level(node);
     graph.allocate(number, level);
@@ -93,76 +86,108 @@ public final class GraphCopy {
     graph.countInserted();
   }
 
-  private void fillGaps(int node, int level, Scratch scratch) {
-    int number = part.number(node);
-    int linked = graph.neighbors(number, level, left);
-    int found = beyondDeleted(node, level, linked, scratch);
-    if (found == 0) {
-      return;
-    }
-    Arrays.sort(candidates, 0, found);
-    int free = graph.links(level).width() - linked;
-    int kept = 0;
-    int added = 0;
-    for (int i = 0; i < found; i++) {
-      int candidate = Candidates.node(candidates[i]);
-      if (isLeft(candidate, linked)) {
-        scratch.kept[kept++] = candidate;
-      } else if (added < free
-          && selection.isDiverse(candidate, Candidates.rank(candidates[i]), kept, scratch)) {
-        scratch.kept[kept++] = candidate;
-        scratch.hop[added++] = candidate;
-      }
-    }
-    links.write(number, level, scratch.kept, kept);
-    for (int i = 0; i < added; i++) {
-      links.linkOnce(scratch.hop[i], level, number, scratch);
-    }
-  }
+  /** Fills the gaps that deleted nodes leave in lists. One thread, beside others. */
+  private final class ListRepair {
+    /** A list as it was. */
+    private final int[] before = part.newList();
 
-  private boolean isLeft(int neighbor, int linked) {
-    for (int i = 0; i < linked; i++) {
-      if (left[i] == neighbor) {
-        return true;
-      }
-    }
-    return false;
-  }
+    /** The list of a deleted neighbour. */
+    private final int[] beyond = part.newList();
 
-  /**
-   * Gathers the live neighbours of the deleted neighbours of a node, and what is left of its list;
-   * nothing if there are none of the first.
-   */
-  private int beyondDeleted(int node, int level, int linked, Scratch scratch) {
-    int number = part.number(node);
-    scratch.visited.clear(vectors.size());
-    scratch.visited.add(number);
-    for (int i = 0; i < linked; i++) {
-      scratch.visited.add(left[i]);
-    }
-    VectorQuery vector = scratch.vectorQuery.ofRow(number);
-    int found = 0;
-    int count = part.graph().neighbors(node, level, before);
-    for (int i = 0; i < count; i++) {
-      int others = part.isLive(before[i]) ? 0 : part.graph().neighbors(before[i], level, beyond);
-      for (int j = 0; j < others; j++) {
-        int other = part.number(beyond[j]);
-        if (other != IntTable.NONE && scratch.visited.add(other)) {
-          add(Candidates.of(vector.rank(other), other), found++);
+    /** What is left of a list. */
+    private final int[] left = part.newList();
+
+    private long[] candidates = new long[256];
+
+    void run(int from, int to, Scratch scratch) {
+      for (int node = from; node < to; node++) {
+        if (part.isLinked(node)) {
+          beforeRow.run();
+          for (int level = 0; level <= part.graph().level(node); level++) {
+            repair(node, level, scratch);
+          }
         }
       }
     }
-    for (int i = 0; found > 0 && i < linked; i++) {
-      add(Candidates.of(vector.rank(left[i]), left[i]), found++);
-    }
-    scratch.distances += found;
-    return found;
-  }
 
-  private void add(long candidate, int at) {
-    if (at == candidates.length) {
-      candidates = Arrays.copyOf(candidates, 2 * at);
+    private void repair(int node, int level, Scratch scratch) {
+      int number = part.number(node);
+      int added = links.exclusively(number, () -> fillGaps(node, level, scratch));
+      for (int i = 0; i < added; i++) {
+        links.linkOnce(scratch.hop[i], level, number, scratch);
+      }
     }
-    candidates[at] = candidate;
+
+    /** Returns the number of neighbours that were added, which are in the scratch's hop. */
+    private int fillGaps(int node, int level, Scratch scratch) {
+      int number = part.number(node);
+      int linked = graph.neighbors(number, level, left);
+      int found = beyondDeleted(node, level, linked, scratch);
+      if (found == 0) {
+        return 0;
+      }
+      Arrays.sort(candidates, 0, found);
+      int free = graph.links(level).width() - linked;
+      int kept = 0;
+      int added = 0;
+      for (int i = 0; i < found; i++) {
+        int candidate = Candidates.node(candidates[i]);
+        if (isLeft(candidate, linked)) {
+          scratch.kept[kept++] = candidate;
+        } else if (added < free
+            && selection.isDiverse(candidate, Candidates.rank(candidates[i]), kept, scratch)) {
+          scratch.kept[kept++] = candidate;
+          scratch.hop[added++] = candidate;
+        }
+      }
+      links.write(number, level, scratch.kept, kept);
+      return added;
+    }
+
+    private boolean isLeft(int neighbor, int linked) {
+      for (int i = 0; i < linked; i++) {
+        if (left[i] == neighbor) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    /**
+     * Gathers the live neighbours of the deleted neighbours of a node, and what is left of its
+     * list; nothing if there are none of the first.
+     */
+    private int beyondDeleted(int node, int level, int linked, Scratch scratch) {
+      int number = part.number(node);
+      scratch.visited.clear(vectors.size());
+      scratch.visited.add(number);
+      for (int i = 0; i < linked; i++) {
+        scratch.visited.add(left[i]);
+      }
+      VectorQuery vector = scratch.vectorQuery.ofRow(number);
+      int found = 0;
+      int count = part.graph().neighbors(node, level, before);
+      for (int i = 0; i < count; i++) {
+        int others = part.isLive(before[i]) ? 0 : part.graph().neighbors(before[i], level, beyond);
+        for (int j = 0; j < others; j++) {
+          int other = part.number(beyond[j]);
+          if (other != IntTable.NONE && scratch.visited.add(other)) {
+            add(Candidates.of(vector.rank(other), other), found++);
+          }
+        }
+      }
+      for (int i = 0; found > 0 && i < linked; i++) {
+        add(Candidates.of(vector.rank(left[i]), left[i]), found++);
+      }
+      scratch.distances += found;
+      return found;
+    }
+
+    private void add(long candidate, int at) {
+      if (at == candidates.length) {
+        candidates = Arrays.copyOf(candidates, 2 * at);
+      }
+      candidates[at] = candidate;
+    }
   }
 }

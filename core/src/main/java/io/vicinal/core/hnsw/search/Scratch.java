@@ -7,6 +7,7 @@ import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.QueryRanks;
 import io.vicinal.core.vector.ScratchPool;
 import io.vicinal.core.vector.VectorQuery;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The working memory of one search or insert; used by one thread at a time. */
@@ -144,9 +145,9 @@ public final class Scratch {
       return others == vectors ? this : new Pool(idle.slots(), maxDegree, others);
     }
 
-    /** An empty pool of one slot for the same index. */
-    public Pool another() {
-      return new Pool(1, maxDegree, vectors);
+    /** An empty pool of so many slots for the same index. */
+    public Pool another(int slots) {
+      return new Pool(slots, maxDegree, vectors);
     }
 
     /** Takes a scratch, with its distance counters at zero. */
@@ -158,6 +159,14 @@ public final class Scratch {
       scratch.mostDistances = Long.MAX_VALUE;
       scratch.hasTarget = false;
       return scratch;
+    }
+
+    /** Computes something in a borrowed scratch, of which the result must keep no part. */
+    public <T> T with(Function<Scratch, T> work) {
+      Scratch scratch = borrow();
+      T result = work.apply(scratch);
+      giveBack(scratch);
+      return result;
     }
 
     /** Returns a scratch, which the caller must no longer use. */

@@ -17,6 +17,7 @@ import io.vicinal.core.hnsw.HnswMerge;
 import io.vicinal.core.hnsw.graph.HnswGraph;
 import io.vicinal.core.hnsw.graph.HnswVerifier;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.HeapVectors;
@@ -216,7 +217,8 @@ class BulkLinkerTest {
     VectorField field =
         new VectorField("v", DIMENSION, Metric.COSINE, PARAMETERS).with(Storage.MAPPED);
 
-    HnswIndex merged = HnswMerge.merge(field, parts, VectorSource.of(live), () -> {});
+    HnswIndex merged =
+        HnswMerge.merge(field, parts, VectorSource.of(live), BuildOptions.onCaller(() -> {}));
 
     HnswFixture.assertSound(merged);
     assertThat(IntStream.range(500, large.size()))

@@ -10,6 +10,7 @@ import io.vicinal.core.hnsw.HnswBuilder;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.search.GraphSearcher;
 import io.vicinal.core.hnsw.search.Scratch;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.VectorSource;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,7 +75,8 @@ class QuantizationChoiceTest {
     GraphSearcher walk = new GraphSearcher(index.graph(), index.vectors());
 
     QuantizationChoice choice =
-        new QuantizationChoice("v", wanted, index, null, walk, scratches, () -> {});
+        new QuantizationChoice(
+            "v", wanted, index, null, walk, scratches, BuildOptions.onCaller(() -> {}));
     assertThat(choice.choose()).isNull();
 
     assertThat(scratch.distances).isZero();
