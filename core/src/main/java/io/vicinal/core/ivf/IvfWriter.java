@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Builds an {@link IvfFile} in memory that does not grow with the column. For one thread.
+ * Builds an {@link IvfFile} in memory that does not grow with the column. For one caller. The file
+ * does not depend on the threads that help.
  *
  * <p>It reads the vectors in their order, and writes the list and the code of each to a scratch
  * file. The codes are then sorted by list, and each list is divided into cells.
@@ -27,6 +28,12 @@ final class IvfWriter {
 
   /** Of the vectors that are assigned together. */
   private static final int BATCH_BYTES = 4 << 20;
+
+  /** With fewer rows in a batch, each group of lists gets too few to fill the tiles. */
+  private static final int LEAST_BATCH = 256;
+
+  /** Batches for each thread between two writes of codes: the threads wait for the last one. */
+  private static final int BATCHES_PER_THREAD = 4;
 
   /** What the centroids take at the peak, in copies of their floats. */
   private static final int CENTROID_COPIES = 3;
@@ -93,7 +100,7 @@ final class IvfWriter {
             slots.put(RowCode.ordinal(code, longs), slot.getAndIncrement());
           };
       boolean hasCells = output.revision() != IndexRevision.INITIAL;
-      CellDivision division = new CellDivision(table, space.bits(), append);
+      CellDivision division = new CellDivision(table, space.bits(), options.work(), append);
       byList.drain(hasCells ? division::add : append);
       slots.drain(each -> file.putInt((int) each[0]));
       if (hasCells) {
@@ -104,35 +111,60 @@ final class IvfWriter {
 
   /** Learns the lists, and writes the list and the code of each row. */
   private ListTable encode(ChecksummedOutput codes) {
-    List<ListTraining.Group> groups = new ListTraining(space, column, options.beforeRow()).run();
+    List<ListTraining.Group> groups = new ListTraining(space, column, options).run();
     float[][] centroids =
         groups.stream().flatMap(group -> Arrays.stream(group.lists())).toArray(float[][]::new);
     PackedMatrix matrix = round(centroids);
     int[] sizes = new int[centroids.length];
     if (column.size() > 0) {
       ListAssignment assignment = new ListAssignment(groups, centroids);
-      int batch = BATCH_BYTES / Float.BYTES / space.bits();
-      long[] code = new long[RowCode.longs(space.bits())];
-      for (int from = 0; from < column.size(); from += batch) {
-        options.beforeRow().run();
-        List<float[]> vectors =
-            IntStream.range(from, Math.min(column.size(), from + batch))
-                .mapToObj(ordinal -> space.read(column.vectors(), ordinal))
-                .toList();
-        int[] lists = assignment.assign(vectors);
-        for (int i = 0; i < lists.length; i++) {
-          RowCode.encode(from + i, vectors.get(i), centroids[lists[i]], code);
-          sizes[lists[i]]++;
-          codes.putInt(lists[i]);
-          codes.putLongs(code, 0, code.length);
-        }
-      }
+      encodeRows(assignment, centroids, sizes, codes);
     }
     float[] squaredLengths = new float[centroids.length];
     for (int list = 0; list < centroids.length; list++) {
       squaredLengths[list] = (float) MetricDistance.squaredLength(centroids[list], 0, space.bits());
     }
     return new ListTable(matrix, squaredLengths, sizes);
+  }
+
+  /** Encodes the rows in waves of batches, and counts those of each list in {@code sizes}. */
+  private void encodeRows(
+      ListAssignment assignment, float[][] centroids, int[] sizes, ChecksummedOutput output) {
+    int batches = BATCHES_PER_THREAD * options.work().threads();
+    int batch =
+        Math.min(
+            BATCH_BYTES / Float.BYTES / space.bits(),
+            Math.max(LEAST_BATCH, column.size() / batches + 1));
+    int longs = RowCode.longs(space.bits());
+    int[] lists = new int[Math.min(column.size(), batches * batch)];
+    long[] codes = new long[lists.length * longs];
+    for (int done = 0; done < column.size(); done += lists.length) {
+      int first = done;
+      int count = Math.min(lists.length, column.size() - first);
+      options
+          .work()
+          .eachShare(
+              count,
+              batch,
+              (from, to) -> {
+                options.beforeRow().run();
+                List<float[]> vectors =
+                    IntStream.range(first + from, first + to)
+                        .mapToObj(ordinal -> space.read(column.vectors(), ordinal))
+                        .toList();
+                System.arraycopy(assignment.assign(vectors), 0, lists, from, to - from);
+                long[] code = new long[longs];
+                for (int i = from; i < to; i++) {
+                  RowCode.encode(first + i, vectors.get(i - from), centroids[lists[i]], code);
+                  System.arraycopy(code, 0, codes, i * longs, longs);
+                }
+              });
+      for (int i = 0; i < count; i++) {
+        sizes[lists[i]]++;
+        output.putInt(lists[i]);
+        output.putLongs(codes, i * longs, longs);
+      }
+    }
   }
 
   /** Packs centroids, and changes them to the short floats that searches will see. */

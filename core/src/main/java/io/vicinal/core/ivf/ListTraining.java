@@ -2,11 +2,13 @@ package io.vicinal.core.ivf;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.kmeans.CentroidScores;
 import io.vicinal.core.kmeans.KMeans;
 import io.vicinal.core.kmeans.LocalityOrder;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SharedWork;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -17,8 +19,8 @@ import java.util.stream.IntStream;
 
 /**
  * Learns the centroids of the lists in two levels: k-means divides a sample into about √lists
- * groups, and then each group into its share of the lists. So only one group's sample is in memory
- * at a time. For one thread.
+ * groups, and then each group into its share of the lists. So a thread has only one group's sample
+ * in memory at a time. For one caller. The result does not depend on the threads that help.
  */
 final class ListTraining {
   /** Neither the centroids nor the sample of one k-means take more. */
@@ -40,6 +42,7 @@ final class ListTraining {
 
   private final CodeSpace space;
   private final DenseColumn column;
+  private final SharedWork work;
   private final Runnable beforeRow;
   private final Random random;
 
@@ -47,10 +50,21 @@ final class ListTraining {
   @SuppressWarnings("ArrayRecordComponent") // Never compared or printed.
   record Group(float[] centroid, float[][] lists) {}
 
-  ListTraining(CodeSpace space, DenseColumn column, Runnable beforeRow) {
+  /**
+   * The input of one k-means. It is drawn on the caller's thread, in a fixed order.
+   *
+   * @param ordinals ascending, as they are read
+   * @param order the random order in which k-means takes them
+   * @param count of the centroids
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared or printed.
+  private record Draw(int[] ordinals, int[] order, int count) {}
+
+  ListTraining(CodeSpace space, DenseColumn column, BuildOptions options) {
     this.space = space;
     this.column = column;
-    this.beforeRow = beforeRow;
+    this.work = options.work();
+    this.beforeRow = options.beforeRow();
     this.random = new Random(space.seed());
   }
 
@@ -72,9 +86,10 @@ final class ListTraining {
     }
     int[] sample = sample((int) Math.min(column.size(), (long) SAMPLED_PER_LIST * lists));
     int groupCount = lists < LEAST_GROUPED_LISTS ? 1 : (int) Math.sqrt(lists);
-    float[][] centroids = centroids(sample, groupCount);
+    float[][] centroids = centroids(draw(sample, groupCount), work);
     int[] groupOf = assign(sample, centroids);
-    List<Group> groups = new ArrayList<>();
+    List<float[]> used = new ArrayList<>();
+    List<Draw> draws = new ArrayList<>();
     for (int group = 0; group < centroids.length; group++) {
       int number = group;
       int[] members =
@@ -84,10 +99,22 @@ final class ListTraining {
               .toArray();
       if (members.length > 0) {
         int share = (int) Math.max(1, Math.round((double) lists * members.length / sample.length));
-        groups.add(new Group(centroids[group], centroids(members, share)));
+        used.add(centroids[group]);
+        draws.add(draw(members, share));
       }
     }
-    return Collections.unmodifiableList(groups);
+    int atOnce = groupsAtOnce(draws);
+    SharedWork each = work.atMost(work.threads() / atOnce);
+    return work.atMost(atOnce)
+        .map(draws.size(), i -> new Group(used.get(i), centroids(draws.get(i), each)));
+  }
+
+  /** As many as the threads have memory for, even if all were as large as the largest. */
+  private int groupsAtOnce(List<Draw> draws) {
+    long largest = draws.stream().mapToLong(draw -> draw.ordinals().length).max().orElseThrow();
+    long room = MOST_BYTES + (work.threads() - 1L) * BuildOptions.THREAD_BYTES;
+    long fitting = room / (largest * space.bits() * Float.BYTES);
+    return (int) Math.max(1, Math.min(fitting, Math.min(work.threads(), draws.size())));
   }
 
   /** One ordinal of each stretch of the column, at a random place in it: rows may have a period. */
@@ -100,36 +127,55 @@ final class ListTraining {
     return ordinals;
   }
 
-  /** At most so many centroids of some rows. */
-  private float[][] centroids(int[] ordinals, int count) {
+  /** For at most so many centroids of some rows. */
+  private Draw draw(int[] ordinals, int count) {
     int wanted = Math.min(mostVectors(space.bits()), 2 * SAMPLED_PER_LIST * count);
-    List<float[]> vectors =
-        read(IndexVectors.sample(wanted, ordinals.length).map(i -> ordinals[i]));
-    Collections.shuffle(vectors, random);
-    int possible = Math.max(1, Math.min(count, vectors.size() / LEAST_SAMPLED_PER_LIST));
+    int[] drawn = IndexVectors.sample(wanted, ordinals.length).map(i -> ordinals[i]).toArray();
+    List<Integer> order =
+        IntStream.range(0, drawn.length).boxed().collect(Collectors.toCollection(ArrayList::new));
+    Collections.shuffle(order, random);
+    int possible = Math.max(1, Math.min(count, drawn.length / LEAST_SAMPLED_PER_LIST));
+    return new Draw(drawn, order.stream().mapToInt(Integer::intValue).toArray(), possible);
+  }
+
+  private float[][] centroids(Draw draw, SharedWork threads) {
+    float[][] read = new float[draw.ordinals().length][];
+    threads.eachShare(
+        read.length,
+        BATCH,
+        (from, to) -> {
+          beforeRow.run();
+          for (int i = from; i < to; i++) {
+            read[i] = read(draw.ordinals()[i]);
+          }
+        });
+    List<float[]> shuffled = Arrays.stream(draw.order()).mapToObj(i -> read[i]).toList();
     float[][] centroids =
-        KMeans.SEQUENTIAL.centroids(MetricDistance.of(Metric.EUCLIDEAN), vectors, possible);
+        KMeans.on(threads).centroids(MetricDistance.of(Metric.EUCLIDEAN), shuffled, draw.count());
     LocalityOrder.sort(Arrays.asList(centroids));
     return centroids;
   }
 
   private int[] assign(int[] ordinals, float[][] centroids) {
     int[] nearest = new int[ordinals.length];
-    CentroidScores scores = CentroidScores.byDistance(centroids);
-    for (int from = 0; from < ordinals.length && centroids.length > 1; from += BATCH) {
-      int to = Math.min(ordinals.length, from + BATCH);
-      int[][] best = scores.best(read(Arrays.stream(ordinals, from, to)), 1);
-      for (int i = from; i < to; i++) {
-        nearest[i] = best[i - from][0];
-      }
+    if (centroids.length > 1) {
+      CentroidScores scores = CentroidScores.byDistance(centroids);
+      work.eachShare(
+          ordinals.length,
+          BATCH,
+          (from, to) -> {
+            beforeRow.run();
+            int[][] best =
+                scores.best(Arrays.stream(ordinals, from, to).mapToObj(this::read).toList(), 1);
+            for (int i = from; i < to; i++) {
+              nearest[i] = best[i - from][0];
+            }
+          });
     }
     return nearest;
   }
 
-  private List<float[]> read(IntStream ordinals) {
-    beforeRow.run();
-    return ordinals
-        .mapToObj(ordinal -> space.read(column.vectors(), ordinal))
-        .collect(Collectors.toCollection(ArrayList::new));
+  private float[] read(int ordinal) {
+    return space.read(column.vectors(), ordinal);
   }
 }

@@ -2,11 +2,11 @@ package io.vicinal.core.kmeans;
 
 import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.vector.SharedWork;
 import java.nio.FloatBuffer;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -17,27 +17,32 @@ public final class KMeans {
   /** Runs on the common fork-join pool, and assigns vectors by estimated distances if that pays. */
   public static final KMeans PARALLEL =
       new KMeans(
-          IntStream::parallel,
+          new SharedWork(
+              "k-means", ForkJoinPool.commonPool(), ForkJoinPool.getCommonPoolParallelism() + 1),
           Kernels.best().tiles().codesPay()
               ? CentroidScores::byEstimatedDistance
               : CentroidScores::byDistance);
 
   /** Runs on the caller's thread. */
-  public static final KMeans SEQUENTIAL =
-      new KMeans(IntStream::sequential, CentroidScores::byDistance);
+  public static final KMeans SEQUENTIAL = on(SharedWork.onCaller("k-means"));
 
   /** The rounds of assigning vectors and moving centroids. */
   public static final int ITERATIONS = 5;
 
   /** Vectors that a thread takes at a time. */
-  private static final int SHARE = 1024;
+  private static final int SHARE = 256;
 
-  private final UnaryOperator<IntStream> threads;
+  private final SharedWork work;
   private final Function<float[][], CentroidScores> scoring;
 
-  private KMeans(UnaryOperator<IntStream> threads, Function<float[][], CentroidScores> scoring) {
-    this.threads = threads;
+  private KMeans(SharedWork work, Function<float[][], CentroidScores> scoring) {
+    this.work = work;
     this.scoring = scoring;
+  }
+
+  /** Runs on the threads of some work, with the results of {@link #SEQUENTIAL}. */
+  public static KMeans on(SharedWork work) {
+    return new KMeans(work, CentroidScores::byDistance);
   }
 
   /**
@@ -60,12 +65,17 @@ public final class KMeans {
   /** The nearest centroid of each vector. */
   public int[] assign(float[][] centroids, List<float[]> vectors) {
     CentroidScores scores = scoring.apply(centroids);
-    return threads
-        .apply(IntStream.range(0, (vectors.size() + SHARE - 1) / SHARE))
-        .mapToObj(i -> vectors.subList(i * SHARE, Math.min(vectors.size(), (i + 1) * SHARE)))
-        .flatMap(share -> Arrays.stream(scores.best(share, 1)))
-        .mapToInt(best -> best[0])
-        .toArray();
+    int[] nearest = new int[vectors.size()];
+    work.eachShare(
+        nearest.length,
+        SHARE,
+        (from, to) -> {
+          int[][] best = scores.best(vectors.subList(from, to), 1);
+          for (int i = from; i < to; i++) {
+            nearest[i] = best[i - from][0];
+          }
+        });
+    return nearest;
   }
 
   private final class Training extends Lloyd {
@@ -73,6 +83,7 @@ public final class KMeans {
     private final List<float[]> sample;
 
     Training(MetricDistance metric, List<float[]> sample) {
+      super(work);
       this.metric = metric;
       this.sample = sample;
     }

@@ -1,5 +1,6 @@
 package io.vicinal.core.kmeans;
 
+import io.vicinal.core.vector.SharedWork;
 import java.util.Arrays;
 
 /**
@@ -10,6 +11,21 @@ import java.util.Arrays;
  * stored and on how long they are. A subclass therefore supplies the points and the assignment.
  */
 public abstract class Lloyd {
+  /** Clusters whose means a thread computes at a time. */
+  private static final int SHARE = 4;
+
+  private final SharedWork work;
+
+  /** Computes the means on the caller's thread. */
+  protected Lloyd() {
+    this(SharedWork.onCaller("k-means"));
+  }
+
+  /** Computes the means on several threads, all of which call {@link #addTo}. */
+  protected Lloyd(SharedWork work) {
+    this.work = work;
+  }
+
   /** Returns the nearest centroid of each point, or a negative number for a point without one. */
   protected abstract int[] assign(float[][] centroids);
 
@@ -48,17 +64,22 @@ public abstract class Lloyd {
       }
     }
     float[][] means = new float[centroids.length][];
-    double[] sum = new double[centroids[0].length];
-    for (int cluster = 0; cluster < means.length; cluster++) {
-      Arrays.fill(sum, 0);
-      for (int i = 0, point = first[cluster]; i < sizes[cluster]; i++, point = next[point]) {
-        addTo(sum, point);
-      }
-      means[cluster] = centroids[cluster].clone();
-      for (int i = 0; sizes[cluster] > 0 && i < sum.length; i++) {
-        means[cluster][i] = (float) (sum[i] / sizes[cluster]);
-      }
-    }
+    work.eachShare(
+        means.length,
+        SHARE,
+        (from, to) -> {
+          double[] sum = new double[centroids[0].length];
+          for (int cluster = from; cluster < to; cluster++) {
+            Arrays.fill(sum, 0);
+            for (int i = 0, point = first[cluster]; i < sizes[cluster]; i++, point = next[point]) {
+              addTo(sum, point);
+            }
+            means[cluster] = centroids[cluster].clone();
+            for (int i = 0; sizes[cluster] > 0 && i < sum.length; i++) {
+              means[cluster][i] = (float) (sum[i] / sizes[cluster]);
+            }
+          }
+        });
     return adjust(means, sizes, clusters);
   }
 }
