@@ -13,6 +13,7 @@ import io.vicinal.core.io.FileKind;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.RandomInput;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.vector.SharedWork;
 import java.util.UUID;
 import java.util.function.IntToDoubleFunction;
 
@@ -27,6 +28,11 @@ import java.util.function.IntToDoubleFunction;
 final class NormsFile {
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
 
+  /** Factors that are computed between two writes, and by a thread at a time. */
+  private static final int WAVE = 1 << 15;
+
+  private static final int SHARE = 256;
+
   private NormsFile() {}
 
   static String name(VectorField field) {
@@ -39,16 +45,28 @@ final class NormsFile {
   }
 
   /** Writes and syncs the file; its name is the caller's to sync. */
-  static FileChecksum write(StorageDirectory directory, UUID owner, DenseColumn column) {
+  static FileChecksum write(
+      StorageDirectory directory, UUID owner, DenseColumn column, SharedWork work) {
     VectorField field = column.field();
     MetricDistance metric = MetricDistance.of(field.metric());
     FileHeader header = new FileHeader(FileKind.NORMS, VERSIONS.newest(), owner);
     try (ChecksummedOutput output =
         ChecksummedOutput.createFramed(directory, name(field), header)) {
-      float[] vector = new float[field.dimension()];
-      for (int ordinal = 0; ordinal < column.size(); ordinal++) {
-        column.vectors().read(ordinal, vector, 0);
-        output.putLong(Double.doubleToLongBits(metric.factor(vector, 0, vector.length)));
+      long[] factors = new long[Math.min(WAVE, column.size())];
+      for (int done = 0; done < column.size(); done += WAVE) {
+        int first = done;
+        int count = Math.min(WAVE, column.size() - first);
+        work.eachShare(
+            count,
+            SHARE,
+            (from, to) -> {
+              float[] vector = new float[field.dimension()];
+              for (int i = from; i < to; i++) {
+                column.vectors().read(first + i, vector, 0);
+                factors[i] = Double.doubleToLongBits(metric.factor(vector, 0, vector.length));
+              }
+            });
+        output.putLongs(factors, 0, count);
       }
       output.finish();
       return output.fileChecksum();

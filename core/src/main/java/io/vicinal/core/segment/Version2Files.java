@@ -42,7 +42,9 @@ final class Version2Files {
       formats.put(field.name(), (hasIndex ? segment.format(field) : IndexFormats.FLAT).name());
       if (NormsFile.isUsedBy(field)) {
         DenseColumn column = new RowVectors(rows, field).column();
-        files.put(NormsFile.name(field), NormsFile.write(directory, before.uuid(), column));
+        files.put(
+            NormsFile.name(field),
+            NormsFile.write(directory, before.uuid(), column, options.work()));
       }
     }
     segment

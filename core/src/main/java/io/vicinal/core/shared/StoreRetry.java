@@ -38,6 +38,11 @@ public final class StoreRetry {
     }
   }
 
+  /** Whether this thread's reads are repeated. Those of threads that help it would not be. */
+  public static boolean isBound() {
+    return BOUND.get() != null;
+  }
+
   /** Lets the present read and all later ones fail with the store's error. */
   public void end() {
     ended.countDown();

@@ -26,6 +26,7 @@ import io.vicinal.core.io.FileHeader;
 import io.vicinal.core.io.FormatPage;
 import io.vicinal.core.io.FormatPage.Field;
 import io.vicinal.core.io.GoldenFile;
+import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -114,7 +115,10 @@ class SegmentFormatTest {
     VectorSource vectors = VectorSource.of(new float[] {0, 2}, new float[] {4, 0});
 
     NormsFile.write(
-        directory, OWNER, new DenseColumn(VectorField.of("v", 2, Metric.COSINE), 2, vectors));
+        directory,
+        OWNER,
+        new DenseColumn(VectorField.of("v", 2, Metric.COSINE), 2, vectors),
+        SharedWork.onCaller("measuring"));
 
     byte[] bytes = directory.bytes("v.norms");
     assertThat(bytes).isEqualTo(GoldenFile.read("norms/v1/v.norms"));

@@ -187,7 +187,9 @@ public final class CollectionEngine implements AutoCloseable {
           new IndexChoice(
               options.budget(), segmentVersions.allowsVersion2(), known, directory.location());
       EngineState state = EngineState.of(known, memory, indexer, saved, indexes, freed);
-      BuildOptions building = BuildOptions.onCaller(lifetime::requireOpen);
+      BuildOptions building =
+          BuildOptions.onCaller(lifetime::requireOpen)
+              .with(builders.forSegments(options.budget().limits(), indexer::isSearched));
       state.damage().whenFound(() -> DamageMark.write(directory));
       BlockCache blocks = options.budget().blockCache();
       Function<SchemaVersion, SegmentWriter> writer =

@@ -40,6 +40,9 @@ public final class TailIndexer {
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** The engine counts as being searched for about so long after a search. */
+  private static final long SEARCHED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final String location;
   private final IndexBuilders builders;
   private final Lifetime lifetime;
@@ -56,6 +59,9 @@ public final class TailIndexer {
 
   /** Whether there was a search since the last run began. */
   private volatile boolean searched;
+
+  /** When the engine stops counting as being searched, as of {@link System#nanoTime}. */
+  private volatile long searchedUntil = System.nanoTime();
 
   /**
    * A linker of no index yet.
@@ -121,6 +127,16 @@ public final class TailIndexer {
     if (!searched) {
       searched = true;
     }
+    long until = System.nanoTime() + SEARCHED_NANOS;
+    // Written rarely, because all searching threads come here.
+    if (until - searchedUntil > SEARCHED_NANOS / 10) {
+      searchedUntil = until;
+    }
+  }
+
+  /** Whether there was a search in about the last second. */
+  public boolean isSearched() {
+    return searchedUntil - System.nanoTime() > 0;
   }
 
   /** Lets go of the indexes, and of the writers that wait. */

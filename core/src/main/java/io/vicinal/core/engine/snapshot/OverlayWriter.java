@@ -27,6 +27,7 @@ import io.vicinal.core.rows.VectorOrdinals;
 import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentWriter;
+import io.vicinal.core.shared.StoreRetry;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.text.TextIndex;
 import io.vicinal.core.text.TextIndexes;
@@ -194,13 +195,16 @@ final class OverlayWriter {
           VectorIndex former = sealed().index(storedName);
           // As in a merge: damage to a mapped file must not get a new checksum.
           sealed().verifyIfMapped(storedName);
+          // The former index may be evicted, and only this thread would wait for the store.
+          BuildOptions allowed =
+              StoreRetry.isBound() ? options.with(options.work().atMost(1)) : options;
           VectorIndex extended =
               format(field)
                   .extend(
                       former,
                       ordinal -> after.ordinal(before.row(ordinal)),
                       column,
-                      granted(column, options, memory),
+                      granted(column, allowed, memory),
                       output);
           sealed().verifyIfMapped(storedName);
           return extended;
