@@ -10,7 +10,6 @@ from typing import Any
 
 import numpy
 import pyarrow.parquet
-
 import spark_session
 
 K = 10
