@@ -1,59 +1,61 @@
 package io.vicinal.gpu;
 
 import io.vicinal.core.device.DeviceException;
-import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lends resources of a device, up to a number, and makes each when it is first needed. If the
- * device has no memory for another one, the pool shrinks and the borrower waits. Thread-safe.
+ * Lends resources of a device, up to a number, and makes each when it is first needed. While the
+ * device has no memory for another one, borrowers share those that there are. Thread-safe.
  */
 final class Pool<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
 
+  private final int size;
   private final Supplier<T> factory;
-  private final Semaphore turns;
-  private final AtomicInteger size;
-  private final Deque<T> idle = new ConcurrentLinkedDeque<>();
+  private final BlockingDeque<T> idle = new LinkedBlockingDeque<>();
+  private int made;
 
   Pool(int size, Supplier<T> factory) {
+    this.size = size;
     this.factory = factory;
-    this.turns = new Semaphore(size, true);
-    this.size = new AtomicInteger(size);
   }
 
   /**
    * Waits for a resource.
    *
    * @throws DeviceException if not even one can be made
-   * @throws CancellationException if the thread is interrupted
+   * @throws CancellationException if the thread is interrupted while it waits
    */
   T borrow() {
-    while (true) {
-      awaitTurn();
-      T resource = idle.pollFirst();
-      try {
-        return resource == null ? factory.get() : resource;
-      } catch (DeviceException e) {
-        // The last turn is never given up, so that a later borrower can try again.
-        if (size.getAndUpdate(turnCount -> Math.max(1, turnCount - 1)) == 1) {
-          turns.release();
-          throw e;
-        }
-        LOG.debug("the GPU has no room for another workspace", e);
+    return Optional.ofNullable(idle.pollFirst()).or(this::make).orElseGet(this::await);
+  }
+
+  private synchronized Optional<T> make() {
+    if (made == size) {
+      return Optional.empty();
+    }
+    try {
+      T resource = factory.get();
+      made++;
+      return Optional.of(resource);
+    } catch (DeviceException e) {
+      if (made == 0) {
+        throw e;
       }
+      LOG.debug("the GPU has no room for more than {} workspaces", made, e);
+      return Optional.empty();
     }
   }
 
-  private void awaitTurn() {
+  private T await() {
     try {
-      turns.acquire();
+      return idle.takeFirst();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CancellationException("interrupted while waiting for the GPU");
@@ -62,6 +64,5 @@ final class Pool<T> {
 
   void giveBack(T resource) {
     idle.addFirst(resource);
-    turns.release();
   }
 }

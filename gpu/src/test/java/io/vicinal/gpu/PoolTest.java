@@ -61,14 +61,16 @@ final class PoolTest {
     Pool<Integer> pool = new Pool<>(3, this::make);
     assertThatThrownBy(pool::borrow).hasMessage("out of memory");
 
-    memory.set(1);
+    memory.set(2);
 
     assertThat(pool.borrow()).isEqualTo(1);
+    assertThat(pool.borrow()).isEqualTo(2);
   }
 
   @Test
   void stopsWaitingWhenItsThreadIsInterrupted() {
     Pool<Integer> pool = new Pool<>(1, this::make);
+    assertThat(pool.borrow()).isEqualTo(1);
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(pool::borrow).isInstanceOf(CancellationException.class);
