@@ -18,10 +18,16 @@ final class GpuChoice {
   private GpuChoice() {}
 
   /** Asks an executor for its GPU if that may pay, or if the session requires one. */
-  static Optional<TaskGpu> of(NearestJoin join, SparkSession session, JoinCosts onCpu) {
+  static Optional<TaskGpu> of(
+      NearestJoin join, SparkSession session, IndexAccess access, JoinCosts onCpu) {
     TaskGpu.Request request = NearestSettings.gpu(session);
-    boolean wanted = request.required() || (Devices.isInstalled() && onCpu.scan() >= LEAST_SECONDS);
-    if (!wanted || join.parts().spec().hasTexts() || obstacle(join).isPresent()) {
+    boolean mayPay =
+        Devices.isInstalled()
+            && onCpu.allPairs() >= LEAST_SECONDS
+            && !indexWins(join, access, onCpu);
+    if (!(request.required() || mayPay)
+        || join.parts().spec().hasTexts()
+        || obstacle(join).isPresent()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -30,6 +36,15 @@ final class GpuChoice {
             request,
             TaskSlots.of(session).attainable(),
             NearestSettings.blockMegabytes(join.conf(), NearestSettings.LARGE_BLOCK)));
+  }
+
+  /** Whether a stored index is chosen however fast the GPU is. */
+  private static boolean indexWins(NearestJoin join, IndexAccess access, JoinCosts costs) {
+    return access instanceof IndexAccess.Open open
+        && join.hint()
+            .map(hint -> !hint.isScan())
+            .orElseGet(
+                () -> costs.search(open.index(), join.parts().spec().mode()) <= costs.reading());
   }
 
   /** Fails if the session requires a GPU for a scan that will have none. */

@@ -103,7 +103,12 @@ record JoinCosts(
 
   /** Of reading the targets into Spark, and comparing all pairs there. */
   double scan() {
-    return SHUFFLES + targets.orElse(MANY) * (READ_ROW + READ_COMPONENT * dimension) + inTasks();
+    return reading() + inTasks();
+  }
+
+  /** Of a scan that would compare its pairs in no time. */
+  double reading() {
+    return SHUFFLES + targets.orElse(MANY) * (READ_ROW + READ_COMPONENT * dimension);
   }
 
   /** Of searching an index, which compares all pairs itself where it must or that is cheaper. */
@@ -120,7 +125,8 @@ record JoinCosts(
         : estimated().exact(queries.orElse(MANY) * targets.orElse(MANY));
   }
 
-  private double allPairs() {
+  /** Of comparing all pairs on the CPU. */
+  double allPairs() {
     return queries.orElse(MANY) * targets.orElse(MANY) * dimension * COMPARE_COMPONENT;
   }
 

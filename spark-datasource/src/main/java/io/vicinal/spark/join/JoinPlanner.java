@@ -58,7 +58,7 @@ final class JoinPlanner {
 
     IndexAccess found = IndexAccess.of(join);
     JoinCosts onCpu = JoinCosts.of(join, found);
-    this.gpu = GpuChoice.of(join, session, onCpu);
+    this.gpu = GpuChoice.of(join, session, found, onCpu);
     this.costs = onCpu.with(gpu.map(TaskGpu::share).orElse(null));
     this.access = found instanceof IndexAccess.Open open ? sparingNodes(open, join, costs) : found;
     this.tasks = NearestSettings.tasks(session, costs.largerSide());
