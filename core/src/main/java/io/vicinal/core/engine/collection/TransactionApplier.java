@@ -186,12 +186,13 @@ final class TransactionApplier {
     if (action == CommitDecision.Action.REPLACE) {
       draft.clear();
     }
-    KeyHolders holders = draft.holdersOf(segments);
-    for (HeldBatch part : parts) {
-      if (part.isSegment()) {
-        draft.add(segments.remove(), holders, ForeignRows.read(part, directory), rules);
-      } else {
-        part.pieces().forEach(piece -> write(draft, read(part, piece).under(rules)));
+    try (KeyHolders holders = draft.holdersOf(segments)) {
+      for (HeldBatch part : parts) {
+        if (part.isSegment()) {
+          draft.add(segments.remove(), holders, ForeignRows.read(part, directory), rules);
+        } else {
+          part.pieces().forEach(piece -> write(draft, read(part, piece).under(rules)));
+        }
       }
     }
   }

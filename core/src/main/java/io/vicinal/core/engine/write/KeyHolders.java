@@ -1,6 +1,9 @@
 package io.vicinal.core.engine.write;
 
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import io.vicinal.core.segment.KeyIndex;
 import io.vicinal.core.segment.SealedSegment;
 import java.util.ArrayList;
@@ -20,12 +23,18 @@ import org.jspecify.annotations.Nullable;
  * <p>One merge of the segments' sorted keys links each key to the segment that had it before. A
  * present segment stays out of the merge if it has more keys than the commit has rows, for looking
  * each row up then costs less. So a commit costs what its rows cost, into however many segments
- * they are divided. Only a segment with a repeated key takes memory, four bytes for each row.
+ * they are divided.
+ *
+ * <p>Only a segment with a repeated key needs links, four bytes for each row. If the budget has no
+ * room for them, each row is looked up in all earlier segments, for a commit cannot be refused.
  *
  * <p>A <em>place</em> is the position of a segment in the view. Each staged segment is inserted
  * before the growing one, which is the last.
  */
-public final class KeyHolders {
+public final class KeyHolders implements AutoCloseable {
+  private final Reservation memory;
+  private final boolean isLinked;
+
   /** The places of the present segments that are asked for every key. */
   private final int[] unmerged;
 
@@ -48,12 +57,17 @@ public final class KeyHolders {
       this.key = keys.size() == 0 ? 0 : keys.key(0);
     }
 
-    void link(int earlier) {
+    /** Links the present key to an earlier place, unless the memory has no room for that. */
+    boolean link(int earlier, Reservation memory) {
       if (previous == null) {
+        if (!memory.tryResize(memory.bytes() + (long) Integer.BYTES * keys.size())) {
+          return false;
+        }
         previous = new int[keys.size()];
         Arrays.fill(previous, -1);
       }
       previous[entry] = earlier;
+      return true;
     }
 
     /** Goes on to the next key that differs, if there is one. */
@@ -76,7 +90,8 @@ public final class KeyHolders {
    *
    * @param present the keys of the segments before the growing one; empty for one that has no index
    */
-  KeyHolders(List<Optional<KeyIndex>> present, List<KeyIndex> staged) {
+  KeyHolders(List<Optional<KeyIndex>> present, List<KeyIndex> staged, MemoryBudget budget) {
+    this.memory = budget.charge(MemoryPart.MERGES, 0);
     long rows = staged.stream().mapToLong(KeyIndex::size).sum();
     for (Optional<KeyIndex> keys : present) {
       runs.add(
@@ -86,14 +101,21 @@ public final class KeyHolders {
     }
     this.unmerged = IntStream.range(0, runs.size()).filter(i -> runs.get(i) == null).toArray();
     staged.forEach(keys -> runs.add(new Run(runs.size(), keys)));
-    merge();
+    try {
+      this.isLinked = merge();
+    } catch (RuntimeException e) {
+      memory.close();
+      throw e;
+    }
   }
 
   /** For the segments of a view, and those that will be added to it in this order. */
-  static KeyHolders of(List<SegmentView> view, Collection<SealedSegment> staged) {
+  static KeyHolders of(
+      List<SegmentView> view, Collection<SealedSegment> staged, MemoryBudget budget) {
     return new KeyHolders(
         view.subList(0, view.size() - 1).stream().map(KeyHolders::liveKeys).toList(),
-        staged.stream().map(SealedSegment::keys).toList());
+        staged.stream().map(SealedSegment::keys).toList(),
+        budget);
   }
 
   private static Optional<KeyIndex> liveKeys(SegmentView view) {
@@ -105,7 +127,8 @@ public final class KeyHolders {
         : Optional.empty();
   }
 
-  private void merge() {
+  /** Returns whether the memory has held all links. */
+  private boolean merge() {
     Queue<Run> heads = new PriorityQueue<>();
     for (Run run : runs) {
       if (run != null && run.keys.size() > 0) {
@@ -115,8 +138,8 @@ public final class KeyHolders {
     int lastPlace = -1;
     long lastKey = 0;
     for (Run least = heads.poll(); least != null; least = heads.poll()) {
-      if (lastPlace >= 0 && least.key == lastKey) {
-        least.link(lastPlace);
+      if (lastPlace >= 0 && least.key == lastKey && !least.link(lastPlace, memory)) {
+        return false;
       }
       lastPlace = least.place;
       lastKey = least.key;
@@ -124,6 +147,7 @@ public final class KeyHolders {
         heads.add(least);
       }
     }
+    return true;
   }
 
   /**
@@ -132,6 +156,9 @@ public final class KeyHolders {
    * @param place that the staged segment will take, and that the growing segment still has
    */
   IntStream before(int place, long key) {
+    if (!isLinked) {
+      return IntStream.iterate(place, holder -> holder >= 0, holder -> holder - 1);
+    }
     return IntStream.concat(
         IntStream.iterate(place, holder -> holder >= 0, holder -> previous(holder, key)),
         Arrays.stream(unmerged));
@@ -140,5 +167,10 @@ public final class KeyHolders {
   private int previous(int place, long key) {
     Run run = runs.get(place);
     return run == null || run.previous == null ? -1 : run.previous[run.keys.first(key)];
+  }
+
+  @Override
+  public void close() {
+    memory.close();
   }
 }

@@ -203,9 +203,9 @@ public final class ViewDraft implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Prepares to {@link #add} all these segments, in this order. */
+  /** Prepares to {@link #add} all these segments, in this order. The caller closes the result. */
   public KeyHolders holdersOf(Collection<SealedSegment> staged) {
-    return KeyHolders.of(segments, staged);
+    return KeyHolders.of(segments, staged, budget);
   }
 
   /**
