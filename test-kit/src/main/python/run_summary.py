@@ -6,7 +6,7 @@ STEP.status with its exit code and seconds. Maven's reports count if they are ne
 
 import re
 import sys
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
@@ -14,6 +14,7 @@ from xml.etree import ElementTree
 
 OUTCOMES = {"failure": "failed", "error": "failed", "skipped": "skipped"}
 FRAMES = 6
+SLOWEST = 15
 
 
 class Result(NamedTuple):
@@ -57,6 +58,36 @@ def origin(trace: str) -> tuple[str, ...]:
     return tuple(re.findall(r"^\s+(at io\.vicinal\.\S+)", cause, re.MULTILINE)[:FRAMES])
 
 
+def times(checkout: Path, run: Path) -> Iterator[str]:
+    """The seconds of each module's tests, and of the slowest classes. Modules run side by side."""
+    modules: defaultdict[str, float] = defaultdict(float)
+    classes: defaultdict[str, float] = defaultdict(float)
+    for report in reports(checkout, run):
+        for name, seconds in durations(report):
+            if report.parent == run:
+                modules[f"{report.stem} (pytest)"] += seconds
+            else:
+                modules[report.parents[2].relative_to(checkout).as_posix()] += seconds
+            classes[name] += seconds
+    for title, found, most in ("module", modules, None), ("slowest", classes, SLOWEST):
+        for name in sorted(found, key=found.__getitem__, reverse=True)[:most]:
+            yield f"{title:<8}{found[name]:5.0f} s  {name}"
+
+
+def durations(report: Path) -> list[tuple[str, float]]:
+    """Maven's report of a class includes its fixtures. An incomplete report has no times."""
+    try:
+        root = ElementTree.parse(report).getroot()
+    except ElementTree.ParseError:
+        return []
+    timed = [root] if root.tag == "testsuite" else root.iter("testcase")
+    return [
+        ((each.get("classname") or each.get("name", "")).rpartition(".")[2],
+         float(each.get("time", "0").replace(",", "")))
+        for each in timed
+    ]
+
+
 def step_outcome(status: Path) -> str:
     if not status.exists():
         return "not finished"
@@ -78,4 +109,5 @@ def summary(checkout: Path, run: Path, steps: list[str]) -> Iterator[str]:
 
 
 if __name__ == "__main__":
+    print("\nTimes", *times(Path(), Path(sys.argv[1])), sep="\n")
     print("\nSummary", *summary(Path(), Path(sys.argv[1]), sys.argv[2:]), sep="\n")

@@ -1,6 +1,6 @@
 import os
 
-from run_summary import summary
+from run_summary import summary, times
 
 
 def test_counts_the_tests_of_this_run_and_gives_the_reasons(tmp_path):
@@ -35,4 +35,27 @@ def test_counts_the_tests_of_this_run_and_gives_the_reasons(tmp_path):
         "    at io.vicinal.C.read(C.java:3)",
         "FAILED test_b.test_c: no node",
         "1 passed, 2 failed, 2 skipped",
+    ]
+
+
+def test_gives_the_time_of_each_module_and_of_the_slowest_classes(tmp_path):
+    files = {
+        "run/started": "",
+        "run/python.xml": """<testsuites><testsuite time="99">
+            <testcase classname="a.test_b" name="c" time="3"/>
+            <testcase classname="a.test_b" name="d" time="4"/></testsuite></testsuites>""",
+        "a/b/target/surefire-reports/TEST-X.xml": '<testsuite name="p.X" time="1,200.2"/>',
+        "a/b/target/surefire-reports/TEST-Y.xml": '<testsuite name="p.Y" time="5"/>',
+        "a/target/surefire-reports/TEST-Cut.xml": "<testsuite",
+    }
+    for name, content in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(content)
+
+    assert list(times(tmp_path, tmp_path / "run")) == [
+        "module   1205 s  a/b",
+        "module      7 s  python (pytest)",
+        "slowest  1200 s  X",
+        "slowest     7 s  test_b",
+        "slowest     5 s  Y",
     ]
