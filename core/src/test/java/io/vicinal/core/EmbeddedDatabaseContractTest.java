@@ -20,7 +20,6 @@ class EmbeddedDatabaseContractTest {
           .withLog(LogOptions.DEFAULT.withFileBytes(4096));
 
   @Nested
-  @Tag("slow") // RemoteDatabaseContractIT has the same database behind Flight.
   class AsItComes extends VectorDatabaseContract {
     @Override
     protected VectorDatabase open(Path directory) {
@@ -30,7 +29,7 @@ class EmbeddedDatabaseContractTest {
 
   /** With no room for decrypted rows; {@link EncryptedDatabaseTest} has room for them. */
   @Nested
-  // RemoteDatabaseContractIT has the contract, and StoredAttributesTest reads encrypted rows with
+  // AsItComes has the contract, and StoredAttributesTest reads encrypted rows with
   // as little room.
   @Tag("slow")
   class Encrypted extends VectorDatabaseContract {

@@ -1,6 +1,7 @@
 package io.vicinal.server.access;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
@@ -128,9 +129,10 @@ public final class Interceptor implements BatchDatabase {
       if (e.code() != ErrorCode.UNKNOWN_COLLECTION) {
         throw e;
       }
+      String collection = SnapshotAddress.parse(name).map(SnapshotAddress::collection).orElse(name);
       throw new VicinalException(
           ErrorCode.UNKNOWN_COLLECTION,
-          "no collection '" + name + "'; the collections are " + database().collectionNames(),
+          "no collection '" + collection + "'; the collections are " + database().collectionNames(),
           e);
     }
   }
