@@ -23,7 +23,7 @@ final class Layout {
   private static final long ROW_BYTES = 192 << 20;
   private static final long STAGE_BYTES = 6 << 20;
   private static final long RESULT_BYTES = 4 << 20;
-  private static final long PRODUCT_BYTES = Long.getLong("tile", 256) << 20;
+  private static final long PRODUCT_BYTES = 256 << 20;
 
   static final long ROWS = 0;
   static final long BIASES = ROWS + ROW_BYTES;
