@@ -98,7 +98,8 @@ extern "C" __global__ void __launch_bounds__(128) select_rows(
         int column = pack * PACK + j;
         // Adding zero turns -0 into +0, which is equal as a float and must be so as an int.
         Candidate candidate{2 * (first + column), flip(__float_as_int(__fadd_rn(keys[j], 0)))};
-        query.count = append(buffer, query.count, keys[j] < query.bar && column < columns, candidate);
+        bool wanted = keys[j] < query.bar && column < columns;
+        query.count = append(buffer, query.count, wanted, candidate);
       }
       if (query.count >= 2 * kept) query = tighten(buffer, query, kept);
     }

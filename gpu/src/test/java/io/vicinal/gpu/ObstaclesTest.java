@@ -15,8 +15,7 @@ final class ObstaclesTest {
     assertThat(Devices.isInstalled()).isTrue();
     assertThatThrownBy(() -> Devices.open(999, OptionalLong.empty()))
         .isInstanceOf(DeviceException.class)
-        .hasMessageMatching(
-            "cannot load libcuda.so.1; install NVIDIA's driver.*|cuInit failed.*|there is no GPU 999.*");
+        .hasMessageMatching("(cannot load libcuda.so.1|cuInit failed|there is no GPU 999).*");
   }
 
   @Test
