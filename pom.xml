@@ -29,7 +29,6 @@
     <module>formats</module>
     <module>core</module>
     <module>simd</module>
-    <module>gpu</module>
     <module>cluster</module>
     <module>protocol</module>
     <module>client</module>

@@ -112,14 +112,6 @@
       <artifactId>vicinal-test-kit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The simulated GPU. -->
-    <dependency>
-      <groupId>io.vicinal</groupId>
-      <artifactId>vicinal-core</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -1,6 +1,6 @@
 """Builds a release of the commit HEAD into target/release, and publishes nothing.
 
-The same commit, arguments and JDK give the same bytes. Needs git, Python 3.11, a JDK 25
+The same commit, arguments and JDK give the same bytes. Needs git, Python 3.11, a JDK 17 or newer
 and access to Maven Central and PyPI.
 """
 

@@ -11,8 +11,8 @@ from .archive import PROGRAMS
 
 # The modules with a Java API that are not shaded, and what they depend on.
 LIBRARIES = (
-    "api", "arrow", "client", "core", "embedding", "formats", "gpu", "kafka-connector", "protocol",
-    "simd", "integrations/langchain4j", "integrations/mapping", "integrations/spring-ai",
+    "api", "arrow", "client", "core", "embedding", "formats", "kafka-connector", "protocol", "simd",
+    "integrations/langchain4j", "integrations/mapping", "integrations/spring-ai",
 )
 # Each has a module for every release of its engine, in a folder such as 3.5.
 CONNECTORS = ("flink-connector", "spark-datasource")

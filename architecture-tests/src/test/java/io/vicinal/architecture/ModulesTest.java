@@ -34,7 +34,6 @@ class ModulesTest {
           Map.entry("formats", Set.of("api")),
           Map.entry("core", Set.of("api", "arrow")),
           Map.entry("simd", Set.of("api", "arrow", "core")),
-          Map.entry("gpu", Set.of("api", "core")),
           Map.entry("protocol", Set.of("api", "arrow")),
           Map.entry("client", Set.of("api", "arrow", "protocol")),
           Map.entry("cluster", Set.of("api", "arrow", "core", "protocol")),

@@ -41,7 +41,6 @@ class PackagesTest {
   private static final Map<String, Set<String>> KEPT_TO =
       Map.ofEntries(
           Map.entry("jdk.incubator.vector", Set.of("simd", "benchmarks")),
-          Map.entry("java.lang.foreign", Set.of("gpu")),
           Map.entry("org.apache.lucene", Set.of("core", "benchmarks")),
           Map.entry("org.apache.ratis", Set.of("cluster")),
           Map.entry("org.apache.flink", Set.of("flink-connector", "examples", "benchmarks")),
@@ -85,7 +84,7 @@ class PackagesTest {
           "io.netty");
 
   private static final Set<String> WITHOUT_NETWORK =
-      Set.of("api", "arrow", "core", "simd", "gpu", "protocol");
+      Set.of("api", "arrow", "core", "simd", "protocol");
 
   /** Modules with a cycle of packages that stays, and why. */
   private static final Map<String, String> CYCLES =

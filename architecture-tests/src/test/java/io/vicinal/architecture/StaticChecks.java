@@ -107,11 +107,9 @@ public final class StaticChecks {
     options.addAll(List.of("--class-path", classes + File.pathSeparator + libraries));
     // The option --release hides incubator modules.
     options.addAll(
-        switch (module.name()) {
-          case "simd" -> List.of("--source", "17", "--add-modules", "jdk.incubator.vector");
-          case "gpu" -> List.of("--release", "25");
-          default -> List.of("--release", "17");
-        });
+        module.name().equals("simd")
+            ? List.of("--source", "17", "--add-modules", "jdk.incubator.vector")
+            : List.of("--release", "17"));
     return options;
   }
 }

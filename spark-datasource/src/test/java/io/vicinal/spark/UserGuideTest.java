@@ -9,7 +9,6 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.join.NearestSettings;
-import io.vicinal.spark.neighbors.scan.TaskGpu;
 import io.vicinal.spark.table.definition.TableProperties;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,11 +42,9 @@ final class UserGuideTest {
         .containsExactly(
             Map.entry(NearestSettings.ENABLED, "true"),
             Map.entry(NearestSettings.TASKS, "[one for each slot](#number-of-tasks)"),
-            Map.entry(NearestSettings.BLOCK, "64; 512 for IVF and HNSW, and on a GPU"),
+            Map.entry(NearestSettings.BLOCK, "64; 512 for IVF and HNSW"),
             Map.entry(NearestSettings.BROADCAST, "1024"),
-            Map.entry(NearestSettings.RECALL_TARGET, "0.95"),
-            Map.entry(TaskGpu.REQUIRED, "false"),
-            Map.entry(TaskGpu.MEMORY, "half of the free memory"));
+            Map.entry(NearestSettings.RECALL_TARGET, "0.95"));
   }
 
   @Test

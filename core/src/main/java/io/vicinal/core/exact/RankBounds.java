@@ -64,11 +64,6 @@ final class RankBounds {
         };
   }
 
-  /** The relative error of a float32 sum of products at most. */
-  double gamma() {
-    return gamma;
-  }
-
   /** Whether scores are of vectors less a centre, which moves none of their ranks. */
   boolean usesCentre() {
     return metric == Metric.EUCLIDEAN;

@@ -11,15 +11,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares blocks on the CPU, with the tiles and the bounds of {@link ExactScan}.
+ * Compares queries with rows that pass by once, and that nobody has to hold: the kernel of k-NN
+ * joins. It has the tiles and the bounds of {@link ExactScan}, and leaves it to the {@link Queries}
+ * what to keep of the rows that are near enough.
+ *
+ * <pre>{@code
+ * StreamingScan scan = new StreamingScan(Metric.COSINE, dimension, k, null);
+ * for (float[] row : rows) {
+ *   scan.add(scan.prepare(row));
+ *   if (scan.isFull()) scan.compare(queries, numbers);
+ * }
+ * scan.compare(queries, numbers);
+ * }</pre>
  *
  * <p>With a {@link Reduction}, the tiles compare reduced vectors. The same rows are offered, and
  * more that are too far. The same holds where {@link ScanTiles} compares codes.
  *
+ * <p>All vectors have one dimension and finite components, and are not zero under cosine. For one
+ * thread.
+ *
  * <p>Implementation note: the rows are transposed into panels, and the queries are only copied. So
  * each run of rows can meet other queries at little cost, as the lists of an IVF join do.
  */
-public final class StreamingScan implements BlockScan {
+public final class StreamingScan {
   /** Copying a query costs as much as comparing it with a few dozen rows. */
   private static final int MOST_ROWS = 1024;
 
@@ -73,6 +87,27 @@ public final class StreamingScan implements BlockScan {
   @SuppressWarnings("UnusedVariable") // Keeps the compiler from dropping the loads that prefetch.
   private int touched;
 
+  /** Numbered queries, and who chooses their neighbours. */
+  public interface Queries {
+    /** Its components, {@linkplain #prepare prepared} and {@linkplain #reduce reduced}. */
+    float[] vector(int query);
+
+    /** The distance beyond which no row is wanted any more, or infinity. */
+    float farthest(int query);
+
+    /**
+     * Takes a row. Every row within {@link #farthest} is offered, and some that are beyond.
+     *
+     * @param place of the row among those that were added since the last comparison, from 0
+     */
+    void offer(int query, int place, float distance);
+
+    /** Reads the memory that an offer will need, and returns any number that depends on it. */
+    default int prefetch(int query) {
+      return 0;
+    }
+  }
+
   /** The rows of a comparison, by place, where they want neighbours among the queries, too. */
   public interface Rows {
     /** The distance beyond which a row wants no query any more, or infinity. */
@@ -96,7 +131,8 @@ public final class StreamingScan implements BlockScan {
     this.offset = reduction == null ? 0 : reduction.dimension();
     this.width = IndexVectors.width(dimension);
     this.compared = reduction == null ? width : offset;
-    Metric ofTiles = tileMetric();
+    // Cosine, too, is compared as a distance around a centre, where codes are more precise.
+    Metric ofTiles = metric == Metric.COSINE ? Metric.EUCLIDEAN : metric;
     this.tiles = this.metric.tiles();
     this.bounds = new RankBounds(ofTiles, compared);
     this.rows =
@@ -114,17 +150,12 @@ public final class StreamingScan implements BlockScan {
     this.k = k;
   }
 
-  /** Cosine, too, is compared as a distance around a centre, where codes are more precise. */
-  Metric tileMetric() {
-    return metric.metric() == Metric.COSINE ? Metric.EUCLIDEAN : metric.metric();
-  }
-
   /** Compares floats from now on, so that only a reduction offers rows that are much too far. */
   public void avoidCodes() {
     products.avoidCodes();
   }
 
-  @Override
+  /** A vector in the form that is compared. The argument may be changed and returned. */
   public float[] prepare(float[] vector) {
     metric.prepare(vector, 0, vector.length);
     if (vector.length == offset + width) {
@@ -135,29 +166,34 @@ public final class StreamingScan implements BlockScan {
     return padded;
   }
 
-  /** Adds their reduced form to prepared queries, which a scan with a reduction needs. */
+  /** Adds their reduced form to prepared queries, if the scan has a reduction. */
   public void reduce(List<float[]> prepared) {
     if (projector != null) {
       projector.reduce(prepared);
     }
   }
 
-  @Override
+  /** Holds a prepared row until the next comparison; the scan must not be {@link #isFull full}. */
   public void add(float[] row) {
     rows[size++] = row;
   }
 
-  @Override
+  /** Whether a prepared row equals the last one that waits for a comparison. */
   public boolean endsWith(float[] row) {
     return size > 0 && Arrays.equals(rows[size - 1], row);
   }
 
-  @Override
+  /** Whether the rows have to be compared before the next is added. */
   public boolean isFull() {
     return size == rows.length;
   }
 
-  @Override
+  /**
+   * Offers the rows that were added to the queries that they are near to, and forgets them.
+   *
+   * @param asking the numbers of the queries that take part
+   * @return the number of pairs
+   */
   public long compare(Queries queries, int[] asking) {
     return compare(queries, asking, null);
   }
@@ -361,7 +397,7 @@ public final class StreamingScan implements BlockScan {
   }
 
   /** A rank of the compared vectors that no pair within a distance exceeds. */
-  float rankInTiles(float distance) {
+  private float rankInTiles(float distance) {
     float rank = metric.greatestRank(distance);
     if (metric.metric() == Metric.COSINE) {
       rank = Math.nextUp(2 * (rank + cosineSlack));

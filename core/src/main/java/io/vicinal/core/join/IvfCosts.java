@@ -2,7 +2,6 @@ package io.vicinal.core.join;
 
 import io.vicinal.core.kmeans.KMeans;
 import java.io.Serializable;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The sizes and the CPU seconds of an IVF join. The constants are rounded from {@code bin/bench
@@ -11,10 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param queries rows of the query side
  * @param targets rows of the target side
  * @param dimension of the vectors
- * @param gpu on which tasks compare queries with targets; null if they do so on the CPU
  */
-public record IvfCosts(double queries, double targets, int dimension, @Nullable DeviceShare gpu)
-    implements Serializable {
+public record IvfCosts(double queries, double targets, int dimension) implements Serializable {
   /** Sampled targets for each list, if memory allows. */
   public static final int SAMPLED_PER_LIST = 40;
 
@@ -54,11 +51,6 @@ public record IvfCosts(double queries, double targets, int dimension, @Nullable 
   /** The share of a plan's time that is lost at most on the trial of a better one. */
   static final double STAKE = 0.15;
 
-  /** Without a GPU. */
-  public IvfCosts(double queries, double targets, int dimension) {
-    this(queries, targets, dimension, null);
-  }
-
   /** The number of lists that balances ranking centroids against scanning lists; 0 for too few. */
   public int lists() {
     return lists(Integer.MAX_VALUE);
@@ -83,12 +75,12 @@ public record IvfCosts(double queries, double targets, int dimension, @Nullable 
     double training = (KMeans.ITERATIONS + 1) * SAMPLED_PER_LIST * lists * lists;
     double pairs = training + targets * (lists + CALIBRATION_QUERIES);
     return lists > 0
-        && PLANNING_JOBS + compare(pairs) + shuffle(2 * targets) <= STAKE * exact(exactPairs);
+        && PLANNING_JOBS + compare(pairs) + shuffle(2 * targets) <= STAKE * compare(exactPairs);
   }
 
   /** Of one query that ranks so many lists, and probes some that hold so many targets together. */
   public double probe(int lists, int probes, double probedTargets) {
-    return compare(2.0 * lists + (double) probes * PROBE_PAIRS) + scan(probedTargets);
+    return compare(2.0 * lists + (double) probes * PROBE_PAIRS + probedTargets);
   }
 
   /**
@@ -104,20 +96,7 @@ public record IvfCosts(double queries, double targets, int dimension, @Nullable 
     return 2 * NearestLists.COUNT * SHUFFLE_COMPONENT <= STAKE * compare(lists);
   }
 
-  /** Of an exact scan of so many pairs. Beside a GPU, reading the targets is a large part. */
-  public double exact(double pairs) {
-    if (gpu == null) {
-      return compare(pairs);
-    }
-    double blockQueries = Math.max(1, (double) gpu.blockBytes() / Float.BYTES / dimension);
-    return scan(pairs) + pass(pairs / blockQueries);
-  }
-
-  private double scan(double pairs) {
-    return gpu == null ? compare(pairs) : gpu.tasks() * gpu.speed().seconds(pairs, dimension);
-  }
-
-  /** Of comparing so many pairs on the CPU. */
+  /** Of comparing so many pairs. */
   public double compare(double pairs) {
     return compare(pairs, dimension);
   }

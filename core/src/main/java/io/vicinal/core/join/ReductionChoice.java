@@ -1,7 +1,6 @@
 package io.vicinal.core.join;
 
 import io.vicinal.api.Metric;
-import io.vicinal.core.exact.BlockScan;
 import io.vicinal.core.exact.Reduction;
 import io.vicinal.core.exact.StreamingScan;
 import java.util.ArrayList;
@@ -117,7 +116,7 @@ public final class ReductionChoice {
     return (counter.beyond + 1) * weight / queries.size();
   }
 
-  private final class Counter implements BlockScan.Queries {
+  private final class Counter implements StreamingScan.Queries {
     private final List<float[]> prepared;
     private int beyond;
 

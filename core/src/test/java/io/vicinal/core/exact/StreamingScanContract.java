@@ -42,7 +42,7 @@ public abstract class StreamingScanContract {
     }
   }
 
-  private record Numbered(List<Nearest> all) implements BlockScan.Queries {
+  private record Numbered(List<Nearest> all) implements StreamingScan.Queries {
     @Override
     public float[] vector(int query) {
       return all.get(query).vector();

@@ -185,7 +185,7 @@ final class Calibration {
 
   private boolean allowsSymmetry(boolean selfJoin) {
     boolean hinted = settings.hint() == IvfSettings.Hint.SYMMETRIC_LISTS;
-    if (!hinted && (settings.forced() || !selfJoin || costs.gpu() != null)) {
+    if (!hinted && (settings.forced() || !selfJoin)) {
       return false;
     }
     Optional<String> obstacle =
@@ -262,9 +262,9 @@ final class Calibration {
     return pairs / orders.length;
   }
 
-  /** Not with join keys, since the axes of one key may not suit another; nor on a GPU. */
+  /** Not with join keys: the axes of one key may not suit another. */
   private Optional<ReductionChoice.Chosen> reduction(TargetSample targets, double pairs) {
-    if (!task.keys().isEmpty() || costs.gpu() != null) {
+    if (!task.keys().isEmpty()) {
       return Optional.empty();
     }
     List<float[]> vectors = targets.byKey().values().iterator().next();
@@ -278,10 +278,7 @@ final class Calibration {
   }
 
   private Optional<Candidate> graphs(double otherSeconds) {
-    if (!task.keys().isEmpty()
-        || !truth.isConclusive()
-        || settings.wantsLists()
-        || costs.gpu() != null) {
+    if (!task.keys().isEmpty() || !truth.isConclusive() || settings.wantsLists()) {
       return Optional.empty();
     }
     GraphCosts graphs = new GraphCosts(costs, task.parts().spec().k(), settings.tasks());

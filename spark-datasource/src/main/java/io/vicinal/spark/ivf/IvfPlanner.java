@@ -64,7 +64,7 @@ public final class IvfPlanner {
   /** The plan that estimates suggest before any job has run, and why. */
   public static String forecast(GraphCosts graphs, JoinKeys keys) {
     IvfCosts costs = graphs.sides();
-    double exact = costs.exact(costs.queries() * costs.targets());
+    double exact = costs.compare(costs.queries() * costs.targets());
     String assumed =
         String.format(
             Locale.ROOT,
@@ -79,8 +79,7 @@ public final class IvfPlanner {
     int lists = costs.lists();
     int probes = Math.min(USUAL_PROBES, lists);
     double ivf = costs.queries() * costs.probe(lists, probes, costs.targets() * probes / lists);
-    boolean graph =
-        keys.isEmpty() && costs.gpu() == null && graphs.isWorthTrying(Math.min(ivf, exact));
+    boolean graph = keys.isEmpty() && graphs.isWorthTrying(Math.min(ivf, exact));
     String scan = ivf < exact ? "ivf" : "exact scan";
     return String.format(
         Locale.ROOT,
@@ -95,14 +94,15 @@ public final class IvfPlanner {
 
   /** Runs the jobs, and notes the measured recall in the task's metrics. */
   public Outcome plan() {
-    if (!isWorthTraining(costs((double) queries.count(), LARGE_DIMENSION))) {
+    if (!isWorthTraining(
+        new IvfCosts((double) queries.count(), (double) targets.count(), LARGE_DIMENSION))) {
       return tooSmall();
     }
     QuerySample asked = QuerySample.draw(task, queries);
     if (asked.queries().isEmpty()) {
       return tooSmall();
     }
-    IvfCosts costs = costs(asked.population(), asked.dimension());
+    IvfCosts costs = new IvfCosts(asked.population(), (double) targets.count(), asked.dimension());
     if (!isWorthTraining(costs) || hasOnlyRareKeys(asked, costs)) {
       return tooSmall();
     }
@@ -112,7 +112,7 @@ public final class IvfPlanner {
     Workload work = new Workload(listed.layout(), costs, blocks(listed, asked));
     double exactSeconds = 0;
     for (Map.Entry<UnsafeRow, Double> key : asked.populationByKey().entrySet()) {
-      double each = costs.exact(sample.population(key.getKey()) + 1);
+      double each = costs.compare(sample.population(key.getKey()) + 1);
       exactSeconds += key.getValue() * each;
       if (!lists.isClustered(key.getKey())) {
         work.add(key.getValue(), lists.allOf(key.getKey()), each);
@@ -129,10 +129,6 @@ public final class IvfPlanner {
     boolean capped = costs.lists((int) (costs.targets() / sample.weight())) < costs.lists();
     String advice = "; more spark.driver.memory and maxResultSize would allow more lists";
     return new Outcome(outcome.rows(), outcome.reason() + (capped ? advice : ""));
-  }
-
-  private IvfCosts costs(double queryCount, int dimension) {
-    return new IvfCosts(queryCount, (double) targets.count(), dimension, TargetScan.gpuOf(task));
   }
 
   /** The listed targets lack the rows without a vector, which an outer join needs as queries. */

@@ -2,11 +2,9 @@ package io.vicinal.spark.join;
 
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.VectorField;
-import io.vicinal.core.join.DeviceShare;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.spark.ivf.IvfPlanner;
 import java.util.OptionalDouble;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The seconds of a processor that a k-NN join takes, roughly: enough to tell a scan that is ten
@@ -16,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param queries rows of the query side, if anything is known of them
  * @param targets likewise
  * @param dimension of the vectors
- * @param gpu on which Spark's tasks scan; null if they do so on the CPU
  */
-record JoinCosts(
-    OptionalDouble queries, OptionalDouble targets, int dimension, @Nullable DeviceShare gpu) {
+record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) {
   /** Of vectors that no table describes. */
   private static final int USUAL_DIMENSION = 256;
 
@@ -39,9 +35,6 @@ record JoinCosts(
 
   /** With fewer queries a task spends more on reading targets than on comparing them. */
   private static final int FEW_QUERIES = 1024;
-
-  /** On a GPU, it takes so many times the queries before the merge costs more than reading. */
-  private static final int FEW_ON_A_GPU = 8;
 
   /** Fewer targets are not worth a merge, nor are fewer for each query. */
   private static final int MANY_TARGETS = 100_000;
@@ -67,7 +60,7 @@ record JoinCosts(
     return tasks * (int) Math.max(1, Math.min(MOST_SAMPLED_WAVES, waves));
   }
 
-  /** The costs of a join without a GPU. */
+  /** The costs of a join. */
   static JoinCosts of(NearestJoin join, IndexAccess access) {
     int dimension =
         access instanceof IndexAccess.Open open
@@ -80,13 +73,7 @@ record JoinCosts(
     return new JoinCosts(
         RowCounts.of(join.queries(), dimension),
         RowCounts.of(join.targets(), dimension),
-        dimension,
-        null);
-  }
-
-  /** These costs where tasks have a GPU, if it is not null. */
-  JoinCosts with(@Nullable DeviceShare share) {
-    return new JoinCosts(queries, targets, dimension, share);
+        dimension);
   }
 
   /** The rows of the larger side, if both are known. */
@@ -98,17 +85,12 @@ record JoinCosts(
 
   /** Those of an IVF join of the estimated sides. */
   IvfCosts estimated() {
-    return new IvfCosts(queries.orElse(MANY), targets.orElse(MANY), dimension, gpu);
+    return new IvfCosts(queries.orElse(MANY), targets.orElse(MANY), dimension);
   }
 
   /** Of reading the targets into Spark, and comparing all pairs there. */
   double scan() {
-    return reading() + inTasks();
-  }
-
-  /** Of a scan that would compare its pairs in no time. */
-  double reading() {
-    return SHUFFLES + targets.orElse(MANY) * (READ_ROW + READ_COMPONENT * dimension);
+    return SHUFFLES + targets.orElse(MANY) * (READ_ROW + READ_COMPONENT * dimension) + allPairs();
   }
 
   /** Of searching an index, which compares all pairs itself where it must or that is cheaper. */
@@ -119,21 +101,14 @@ record JoinCosts(
     return index.cost(found + queries.orElse(MANY) * ANSWER_QUERY);
   }
 
-  private double inTasks() {
-    return gpu == null
-        ? allPairs()
-        : estimated().exact(queries.orElse(MANY) * targets.orElse(MANY));
-  }
-
-  /** Of comparing all pairs on the CPU. */
-  double allPairs() {
+  private double allPairs() {
     return queries.orElse(MANY) * targets.orElse(MANY) * dimension * COMPARE_COMPONENT;
   }
 
   /** Whether a scan had better leave the targets where they are, and send the queries around. */
   boolean hasFewQueries(int tasks) {
     double few = queries.orElse(Double.POSITIVE_INFINITY);
-    return few < (double) tasks * FEW_QUERIES * (gpu == null ? 1 : FEW_ON_A_GPU)
+    return few < (double) tasks * FEW_QUERIES
         && targets.orElse(MANY) >= Math.max(MANY_TARGETS, few * TARGETS_OF_A_QUERY);
   }
 
@@ -143,7 +118,8 @@ record JoinCosts(
       return tasks;
     }
     double waves =
-        Math.min(inTasks() / tasks / LONGEST_TASK, queries.getAsDouble() / tasks / FEW_QUERIES / 8);
+        Math.min(
+            allPairs() / tasks / LONGEST_TASK, queries.getAsDouble() / tasks / FEW_QUERIES / 8);
     return tasks * (int) Math.max(1, Math.ceil(waves));
   }
 

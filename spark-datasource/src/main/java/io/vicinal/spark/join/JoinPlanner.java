@@ -9,9 +9,7 @@ import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec.QueryVector;
 import io.vicinal.spark.neighbors.index.IndexSearch;
 import io.vicinal.spark.neighbors.scan.TargetScan;
-import io.vicinal.spark.neighbors.scan.TaskGpu;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.expressions.Alias;
@@ -45,7 +43,6 @@ final class JoinPlanner {
   private final Function<LogicalPlan, SparkPlan> later;
   private final int tasks;
   private final IndexAccess access;
-  private final Optional<TaskGpu> gpu;
   private final JoinCosts costs;
   private final Choice choice;
 
@@ -57,15 +54,10 @@ final class JoinPlanner {
     this.later = later;
 
     IndexAccess found = IndexAccess.of(join);
-    JoinCosts onCpu = JoinCosts.of(join, found);
-    this.gpu = GpuChoice.of(join, session, found, onCpu);
-    this.costs = onCpu.with(gpu.map(TaskGpu::share).orElse(null));
+    this.costs = JoinCosts.of(join, found);
     this.access = found instanceof IndexAccess.Open open ? sparingNodes(open, join, costs) : found;
     this.tasks = NearestSettings.tasks(session, costs.largerSide());
     this.choice = Choice.of(join, access, costs, tasks);
-    if (choice.strategy().isScan()) {
-      GpuChoice.checkScan(join, session, gpu);
-    }
   }
 
   /** Has the executors search a shared collection's segments, where that is worth it. */
@@ -150,10 +142,7 @@ final class JoinPlanner {
   }
 
   private TargetScan targetScan(TargetScan.Scope scope) {
-    boolean large = choice.strategy().isCalibrated() || costs.gpu() != null;
-    int usual = large ? NearestSettings.LARGE_BLOCK : NearestSettings.USUAL_BLOCK;
-    return new TargetScan(
-        NearestSettings.blockMegabytes(join.conf(), usual), scope, gpu.orElse(null));
+    return new TargetScan(NearestSettings.blockMegabytes(join.conf(), choice.strategy()), scope);
   }
 
   private SparkPlan inRunsOfKeys(SparkPlan targets) {

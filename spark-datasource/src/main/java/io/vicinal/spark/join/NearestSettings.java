@@ -14,7 +14,6 @@ import io.vicinal.spark.interop.TaskSlots;
 import io.vicinal.spark.ivf.IvfSettings;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.index.IndexSettings;
-import io.vicinal.spark.neighbors.scan.TaskGpu;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -34,8 +33,8 @@ public final class NearestSettings {
   public static final String TASKS = "spark.vicinal.nearestBy.tasks";
 
   /**
-   * The most memory, in MiB, of a task for queries and their neighbours; 64, or 512 for IVF and on
-   * a GPU, unless set.
+   * The most memory, in MiB, of a task for queries and their neighbours; 64, or 512 for IVF, unless
+   * set.
    */
   public static final String BLOCK = "spark.vicinal.nearestBy.blockMegabytes";
 
@@ -48,34 +47,17 @@ public final class NearestSettings {
   /** The recall of approximate joins without a stored index; 0.95 unless set, and 1 for exact. */
   public static final String RECALL_TARGET = "spark.vicinal.nearestBy.recallTarget";
 
-  static final int USUAL_BLOCK = 64;
-
-  /** On a GPU or in IVF lists, a query costs so little that it takes more to pay for a pass. */
-  static final int LARGE_BLOCK = 512;
-
   private static final int MAX_BATCH_ROWS = 1 << 16;
   private static final int MAX_STREAMS = 1 << 10;
 
   private NearestSettings() {}
 
   static boolean isEnabled(SQLConf session) {
-    return flag(session, ENABLED, "true");
-  }
-
-  static TaskGpu.Request gpu(SparkSession session) {
-    SQLConf conf = session.sessionState().conf();
-    return new TaskGpu.Request(
-        flag(conf, TaskGpu.REQUIRED, "false"),
-        conf.contains(TaskGpu.MEMORY) ? positive(conf, TaskGpu.MEMORY, 1) : null,
-        session.sparkContext().isLocal());
-  }
-
-  private static boolean flag(SQLConf session, String key, String fallback) {
-    String text = session.getConfString(key, fallback).trim();
+    String text = session.getConfString(ENABLED, "true").trim();
     if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
       return text.equalsIgnoreCase("true");
     }
-    throw invalid(key, text, "true or false");
+    throw invalid(ENABLED, text, "true or false");
   }
 
   /** The tasks of a join whose larger side has about so many rows. */
@@ -89,8 +71,9 @@ public final class NearestSettings {
         isSet ? least : Math.max(least, TaskSlots.of(session).forEstimate(rows)));
   }
 
-  static int blockMegabytes(SQLConf session, int fallback) {
-    return positive(session, BLOCK, fallback);
+  static int blockMegabytes(SQLConf session, JoinStrategy strategy) {
+    // A query of an IVF join meets few targets, so it takes more queries to pay for reading all.
+    return positive(session, BLOCK, strategy.isCalibrated() ? 512 : 64);
   }
 
   static OptionalLong shardBytes(SQLConf session) {

@@ -20,43 +20,33 @@ public record JoinMetrics(Map<String, SQLMetric> named) implements Serializable 
   /** New metrics. */
   public static JoinMetrics create(SparkContext spark) {
     return new JoinMetrics(
-        Map.ofEntries(
-            Map.entry("numQueries", SQLMetrics.createMetric(spark, "number of query vectors")),
-            Map.entry("numOutputRows", SQLMetrics.createMetric(spark, "number of output rows")),
-            Map.entry(
-                "numPartialRows",
-                SQLMetrics.createMetric(spark, "number of partial results merged")),
-            Map.entry(
-                "numRescans",
-                SQLMetrics.createMetric(spark, "number of queries rescanned exactly")),
-            Map.entry(
-                "numDistanceComputations",
-                SQLMetrics.createMetric(spark, "number of distances computed")),
-            Map.entry(
-                "numGpuDistanceComputations",
-                SQLMetrics.createMetric(spark, "number of distances computed on GPUs")),
-            Map.entry(
-                "numGpuFallbacks",
-                SQLMetrics.createMetric(spark, "number of fallbacks from a GPU to the CPU")),
-            Map.entry(
-                "waitingTime",
-                SQLMetrics.createNanoTimingMetric(spark, "time waiting for the index", -1)),
-            Map.entry(
-                "peakMemory", SQLMetrics.createSizeMetric(spark, "largest block of queries", -1)),
-            Map.entry(
-                "numTrueNeighbors",
-                SQLMetrics.createMetric(spark, "true neighbours of sampled queries")),
-            Map.entry(
-                "numTrueNeighborsFound", SQLMetrics.createMetric(spark, "true neighbours found")),
-            Map.entry("recall", SQLMetrics.createAverageMetric(spark, "recall in percent"))));
+        Map.of(
+            "numQueries",
+            SQLMetrics.createMetric(spark, "number of query vectors"),
+            "numOutputRows",
+            SQLMetrics.createMetric(spark, "number of output rows"),
+            "numPartialRows",
+            SQLMetrics.createMetric(spark, "number of partial results merged"),
+            "numRescans",
+            SQLMetrics.createMetric(spark, "number of queries rescanned exactly"),
+            "numDistanceComputations",
+            SQLMetrics.createMetric(spark, "number of distances computed"),
+            "waitingTime",
+            SQLMetrics.createNanoTimingMetric(spark, "time waiting for the index", -1),
+            "peakMemory",
+            SQLMetrics.createSizeMetric(spark, "largest block of queries", -1),
+            "numTrueNeighbors",
+            SQLMetrics.createMetric(spark, "true neighbours of sampled queries"),
+            "numTrueNeighborsFound",
+            SQLMetrics.createMetric(spark, "true neighbours found"),
+            "recall",
+            SQLMetrics.createAverageMetric(spark, "recall in percent")));
   }
 
   /** New metrics for a step before the join, whose distances count among these. */
   public JoinMetrics sharingDistances(SparkContext spark) {
     Map<String, SQLMetric> own = new HashMap<>(create(spark).named());
     own.put("numDistanceComputations", distances());
-    own.put("numGpuDistanceComputations", gpuDistances());
-    own.put("numGpuFallbacks", gpuFallbacks());
     return new JoinMetrics(Map.copyOf(own));
   }
 
@@ -85,15 +75,6 @@ public record JoinMetrics(Map<String, SQLMetric> named) implements Serializable 
 
   public SQLMetric distances() {
     return metric("numDistanceComputations");
-  }
-
-  /** Those of the {@link #distances} that GPUs computed. */
-  public SQLMetric gpuDistances() {
-    return metric("numGpuDistanceComputations");
-  }
-
-  public SQLMetric gpuFallbacks() {
-    return metric("numGpuFallbacks");
   }
 
   public SQLMetric waitingNanos() {

@@ -17,7 +17,7 @@ final class BlockMemory extends MemoryConsumer {
   /** A block gets this much even if Spark grants nothing, so that the join goes on. */
   static final long LEAST = 1 << 20;
 
-  private long most;
+  private final long most;
 
   /** Memory for blocks of at most so many bytes, which is returned when the task ends. */
   static BlockMemory ofTask(long most) {
@@ -46,13 +46,6 @@ final class BlockMemory extends MemoryConsumer {
             ? SparkContext$.MODULE$.numDriverCores(master)
             : conf.getInt("spark.executor.cores", Runtime.getRuntime().availableProcessors());
     return execution / Math.max(1, cores / task.cpus());
-  }
-
-  /** Moves a third of the limit to memory of its own, for the long runs that a GPU needs. */
-  BlockMemory splitOffRun() {
-    BlockMemory run = ofTask(most / 3);
-    most -= run.most;
-    return run;
   }
 
   /** Asks Spark for so many bytes in all, and tells whether the task may use them. */

@@ -1,6 +1,6 @@
 package io.vicinal.spark.neighbors.scan;
 
-import io.vicinal.core.exact.BlockScan;
+import io.vicinal.core.exact.StreamingScan;
 import io.vicinal.spark.neighbors.NearestSpec;
 import java.util.BitSet;
 
@@ -11,7 +11,7 @@ import java.util.BitSet;
  * a <em>window</em> of the block, at first all of it. If the rows outgrow the memory, the window is
  * halved, and the queries beyond it wait for another pass.
  */
-final class BlockNeighbors implements BlockScan.Queries {
+final class BlockNeighbors implements StreamingScan.Queries {
   /** Rows get so many times their bytes, or they would be compacted too often. */
   static final double HEADROOM = 1.5;
 

@@ -1,6 +1,5 @@
 package io.vicinal.spark.neighbors.scan;
 
-import io.vicinal.core.exact.BlockScan;
 import io.vicinal.core.exact.StreamingScan;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
@@ -88,7 +87,7 @@ final class MirroredNeighbors implements StreamingScan.Rows {
   }
 
   /** Compares the run with some queries, for both, and puts out what its targets have found. */
-  long compare(StreamingScan scan, BlockScan.Queries queries, int[] asking) {
+  long compare(StreamingScan scan, StreamingScan.Queries queries, int[] asking) {
     nearest = new NearestTargets(rows.size(), spec);
     long pairs = scan.compare(queries, asking, this);
     found.rewind();

@@ -1,7 +1,5 @@
 package io.vicinal.spark.neighbors.scan;
 
-import io.vicinal.core.exact.BlockScan;
-import io.vicinal.core.exact.DeviceScan;
 import io.vicinal.core.exact.Reduction;
 import io.vicinal.core.exact.StreamingScan;
 import io.vicinal.spark.interop.Seqs;
@@ -18,9 +16,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -54,11 +50,10 @@ final class ScanCursor implements NeighborCursor {
   private final TargetRows targets;
   private final NeighborRow neighbor = new NeighborRow();
   private final @Nullable Reduction reduction;
-  private final IntFunction<BlockScan> scans;
   private final @Nullable Consumer<InternalRow> mirrored;
   private int blocks;
   private int dimension = RowVectors.ANY_DIMENSION;
-  private @Nullable BlockScan scan;
+  private @Nullable StreamingScan scan;
   private BlockNeighbors found;
   private int query = -1;
   private int taken;
@@ -72,31 +67,11 @@ final class ScanCursor implements NeighborCursor {
     this.scope = source.scope();
     this.reduction = source.reduction();
     this.memory = source.memory();
-    this.scans = source.gpu().flatMap(this::onGpu).orElse(this::onCpu);
     this.querySide = SideReader.ofQueries(task);
     this.heldColumns = heldColumns(task);
     this.targetSide = SideReader.ofTargets(task);
     this.targets = new TargetRows(task);
     this.found = neighborsOf(emptyBlock());
-  }
-
-  /** Symmetry and reduced vectors are planned only where the planner has found no GPU. */
-  private Optional<IntFunction<BlockScan>> onGpu(TaskGpu gpu) {
-    NearestSpec spec = task.parts().spec();
-    DeviceScan.Observer observer = gpu.observer(task.metrics());
-    return gpu.open(task.metrics())
-        .filter(device -> mirrored == null && reduction == null)
-        .map(device -> {
-          BlockMemory run = memory.splitOffRun();
-          run.reserve(run.limit());
-          return width ->
-              new DeviceScan(device, observer, spec.metric(), width, spec.k(), run.reserved());
-        });
-  }
-
-  private BlockScan onCpu(int width) {
-    NearestSpec spec = task.parts().spec();
-    return new StreamingScan(spec.metric(), width, spec.k(), reduction);
   }
 
   /** Sets a pruned vector to null. A block then holds it only once, and takes twice the queries. */
@@ -184,8 +159,8 @@ final class ScanCursor implements NeighborCursor {
         && !block.isFull()
         && cell.queries().hasNext());
     block.seal();
-    if (scan instanceof StreamingScan reducing) {
-      reducing.reduce(block.vectors());
+    if (scan != null) {
+      scan.reduce(block.vectors());
     }
     long runBytes = RUN_BYTES + (mirrored == null ? 0 : MirroredNeighbors.MOST_BYTES);
     memory.reserve(bytesFor(block, neighborBytes) + runBytes);
@@ -251,9 +226,10 @@ final class ScanCursor implements NeighborCursor {
   }
 
   /** For use once a query has told the dimension. */
-  private BlockScan scan() {
+  private StreamingScan scan() {
     if (scan == null) {
-      scan = scans.apply(dimension);
+      NearestSpec spec = task.parts().spec();
+      scan = new StreamingScan(spec.metric(), dimension, spec.k(), reduction);
     }
     return scan;
   }
@@ -325,8 +301,7 @@ final class ScanCursor implements NeighborCursor {
         long pairs =
             mirrorOfRun == null
                 ? scan().compare(found, queries.between(found.from(), found.to()))
-                : mirrorOfRun.compare(
-                    (StreamingScan) scan(), found, queries.between(0, found.block().size()));
+                : mirrorOfRun.compare(scan(), found, queries.between(0, found.block().size()));
         task.metrics().distances().add(pairs);
         targets.endRun();
         task.metrics().held(found.block().bytes() + targets.bytes());

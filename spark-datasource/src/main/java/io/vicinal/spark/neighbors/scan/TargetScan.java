@@ -1,7 +1,6 @@
 package io.vicinal.spark.neighbors.scan;
 
 import io.vicinal.core.exact.Reduction;
-import io.vicinal.core.join.DeviceShare;
 import io.vicinal.spark.neighbors.Cell;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinTask;
@@ -11,7 +10,6 @@ import io.vicinal.spark.neighbors.PartialRows;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.spark.SparkContext;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -24,7 +22,6 @@ public final class TargetScan implements NeighborSource {
   private final int blockMegabytes;
   private final Scope scope;
   private final @Nullable Reduction reduction;
-  private final @Nullable TaskGpu gpu;
 
   /** Which targets of its key a query is compared with. */
   public enum Scope {
@@ -40,13 +37,11 @@ public final class TargetScan implements NeighborSource {
   }
 
   /** A scan whose tasks hold up to so many MiB of queries and their neighbours at a time. */
-  public TargetScan(int blockMegabytes, Scope scope, @Nullable TaskGpu gpu) {
-    this(blockMegabytes, scope, null, gpu);
+  public TargetScan(int blockMegabytes, Scope scope) {
+    this(blockMegabytes, scope, null);
   }
 
-  private TargetScan(
-      int blockMegabytes, Scope scope, @Nullable Reduction reduction, @Nullable TaskGpu gpu) {
-    this.gpu = gpu;
+  private TargetScan(int blockMegabytes, Scope scope, @Nullable Reduction reduction) {
     this.blockMegabytes = blockMegabytes;
     this.scope = scope;
     this.reduction = reduction;
@@ -55,13 +50,13 @@ public final class TargetScan implements NeighborSource {
   /** Returns the task, whose source must be a scan, with another scope. */
   public static JoinTask withScope(JoinTask task, Scope scope) {
     TargetScan scan = (TargetScan) task.source();
-    return task.withSource(new TargetScan(scan.blockMegabytes, scope, scan.reduction, scan.gpu));
+    return task.withSource(new TargetScan(scan.blockMegabytes, scope, scan.reduction));
   }
 
   /** Returns the task, whose source must be a scan, on reduced vectors. */
   public static JoinTask withReduction(JoinTask task, Reduction reduction) {
     TargetScan scan = (TargetScan) task.source();
-    return task.withSource(new TargetScan(scan.blockMegabytes, scan.scope, reduction, scan.gpu));
+    return task.withSource(new TargetScan(scan.blockMegabytes, scan.scope, reduction));
   }
 
   /**
@@ -75,16 +70,6 @@ public final class TargetScan implements NeighborSource {
     ScanCursor cursor =
         new ScanCursor(task.withWholeQueries(), cell, (TargetScan) task.source(), mirrored);
     return new PartialRows(cursor, task, cell.targetPart(), task.metrics().partialRows());
-  }
-
-  /** What the planner expects of a GPU for a task whose source is a scan; null for none. */
-  public static @Nullable DeviceShare gpuOf(JoinTask task) {
-    TaskGpu gpu = ((TargetScan) task.source()).gpu;
-    return gpu == null ? null : gpu.share();
-  }
-
-  Optional<TaskGpu> gpu() {
-    return Optional.ofNullable(gpu);
   }
 
   Scope scope() {
@@ -119,13 +104,12 @@ public final class TargetScan implements NeighborSource {
     return other instanceof TargetScan that
         && blockMegabytes == that.blockMegabytes
         && scope == that.scope
-        && Objects.equals(reduction, that.reduction)
-        && Objects.equals(gpu, that.gpu);
+        && Objects.equals(reduction, that.reduction);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(blockMegabytes, scope.name(), reduction, gpu);
+    return Objects.hash(blockMegabytes, scope.name(), reduction);
   }
 
   @Override
@@ -133,7 +117,6 @@ public final class TargetScan implements NeighborSource {
     return (scope == Scope.ALL ? "exact scan" : "scan")
         + " in blocks of up to "
         + blockMegabytes
-        + " MiB"
-        + (gpu == null ? "" : " " + gpu);
+        + " MiB";
   }
 }

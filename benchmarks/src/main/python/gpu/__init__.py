@@ -1,1 +1,0 @@
-"""Measures joins on a GPU; docs/benchmarks/gpu.md gives the commands."""
