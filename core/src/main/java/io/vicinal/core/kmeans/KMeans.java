@@ -23,9 +23,6 @@ public final class KMeans {
               ? CentroidScores::byEstimatedDistance
               : CentroidScores::byDistance);
 
-  /** Runs on the caller's thread. */
-  public static final KMeans SEQUENTIAL = on(SharedWork.onCaller("k-means"));
-
   /** The rounds of assigning vectors and moving centroids. */
   public static final int ITERATIONS = 5;
 
@@ -40,7 +37,7 @@ public final class KMeans {
     this.scoring = scoring;
   }
 
-  /** Runs on the threads of some work, with the results of {@link #SEQUENTIAL}. */
+  /** Runs on the threads of some work, and assigns vectors by their exact distances. */
   public static KMeans on(SharedWork work) {
     return new KMeans(work, CentroidScores::byDistance);
   }

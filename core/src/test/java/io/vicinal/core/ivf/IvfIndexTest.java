@@ -652,7 +652,7 @@ class IvfIndexTest {
 
     int[] lists = new ListAssignment(groups, centroids).assign(others);
 
-    int[] nearest = KMeans.SEQUENTIAL.assign(centroids, others);
+    int[] nearest = KMeans.on(SharedWork.onCaller("k-means")).assign(centroids, others);
     assertThat(IntStream.range(0, lists.length).filter(i -> lists[i] == nearest[i]).count())
         .isGreaterThan(195);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.vector.SharedWork;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class KMeansTest {
             .mapToObj(i -> new float[] {1e9f, 20 * (i % 2) + i / 2 % 3})
             .toList();
 
-    assertThat(KMeans.SEQUENTIAL.centroids(EUCLIDEAN, points, 2))
+    assertThat(KMeans.on(SharedWork.onCaller("k-means")).centroids(EUCLIDEAN, points, 2))
         .isDeepEqualTo(new float[][] {{1e9f, 1}, {1e9f, 21}});
   }
 }
